@@ -21,6 +21,7 @@ const { buildExtension, buildShards, buildTests } = await import('../build/build
 
 /** Unit tests also wait for the disk, and the processes end at different times. */
 const UNIT_SHARDS = 4;
+const SHORTCUTS = path.join(ROOT, 'test', 'unit', 'shortcuts.cjs');
 
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
@@ -36,7 +37,8 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
     return [FAILED];
   }
   if (kind === 'unit') {
-    const { seconds, ...counts } = await runBundles(tests, { ...options, lanes: UNIT_SHARDS, isLive: true });
+    const flags = process.env.DEIS_TEST_QUICK === '1' ? [`--require=${SHORTCUTS}`] : [];
+    const { seconds, ...counts } = await runBundles(tests, { ...options, flags, lanes: UNIT_SHARDS, isLive: true });
     return [{ ...counts, times: timesInShard(seconds) }];
   }
 
@@ -91,7 +93,7 @@ async function findBundles(kind, isSelected) {
 }
 
 /** Without `isLive` the output comes when the runner has ended. */
-async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnHome }) {
+async function runBundles(tests, { within = [], env = {}, flags = [], lanes, isLive, hasOwnHome }) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-count-'));
   const result = path.join(folder, 'count.json');
   const report = path.join(folder, 'report');
@@ -99,6 +101,7 @@ async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnH
     ...within,
     process.execPath,
     `--require=${path.join(ROOT, 'test', 'electronCrypto.cjs')}`,
+    ...flags,
     '--import',
     pathToFileURL(path.join(ROOT, 'test', 'loopbackOnly.mjs')).href,
     '--enable-source-maps',

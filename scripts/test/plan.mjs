@@ -95,10 +95,11 @@ export function makePlan(words, shard, findPassed = () => []) {
   if (picked === undefined) return planParts(words);
   const share = shard === undefined ? picked : takeShard(picked, shard);
   const passed = words[0] === 'release' ? findPassed() : [];
-  const isShort = SHORT.includes(words[0] ?? 'quick');
+  const [list = 'quick'] = words;
+  const isShort = SHORT.includes(list);
   const steps = share
     .filter(({ name, inCi }) => inCi || !passed.includes(name))
-    .map((stage) => toStep(stage, { isShort: isShort || passed.includes(stage.name) }));
+    .map((stage) => toStep(stage, { isShort: isShort || passed.includes(stage.name), isQuick: list === 'quick' }));
   const notes = [describeStep({ suite: 'Suite', name: 'Stage', needs: ['Needs'] }), ...steps.map(describeStep)];
   if (passed.length > 0) notes.push(`Passed earlier for this release: ${passed.join(', ')}.`);
   return { steps, notes, isRecorded: RECORDED.includes(words[0]) };

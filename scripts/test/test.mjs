@@ -26,7 +26,7 @@ const STEPS_AT_ONCE = 2;
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 
 /** With one of these variables, a test runs only a part of itself. */
-const SELECTORS = ['DEIS_TEST_STEP', 'DEIS_TEST_OUTAGE', 'DEIS_TEST_PROJECTS', 'DEIS_TEST_SHORT'];
+const SELECTORS = ['DEIS_TEST_STEP', 'DEIS_TEST_OUTAGE', 'DEIS_TEST_PROJECTS', 'DEIS_TEST_SHORT', 'DEIS_TEST_QUICK'];
 
 const checkout = readCheckout();
 let results = [];

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/records';
+import { LEFT_TO_CI, sample } from '../../form';
 import { answering, askedIn, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -25,7 +26,7 @@ const WAYS = {
   deploy: (who: Computer) => who.deployAsProgram('shop'),
 };
 
-for (const [way, release] of Object.entries(WAYS))
+for (const [way, release] of sample(Object.entries(WAYS), 2))
   describe(`After a colleague's ${way},`, () => {
     async function overtaken(t: TestContext) {
       const all = await team(t);
@@ -122,7 +123,7 @@ describe('A deploy from the window', () => {
   });
 });
 
-describe('A push after a fix was deployed from the window, and then amended,', () => {
+describe('A push after a fix was deployed from the window, and then amended,', LEFT_TO_CI, () => {
   it('is released with a warning', async (t) => {
     const { ann, live } = await team(t);
     await ann.push('shop');
@@ -143,7 +144,7 @@ describe('A push after a fix was deployed from the window, and then amended,', (
   });
 });
 
-describe('A push that another change overtakes', () => {
+describe('A push that another change overtakes', LEFT_TO_CI, () => {
   /** Runs `work` when the hook has packed its commit for the first time. */
   function oncePacked(work: () => unknown) {
     const due = [work];

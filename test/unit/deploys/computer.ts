@@ -205,7 +205,9 @@ export class Computer {
 
   git(...words: string[]): string {
     const who = ['-c', 'user.name=Test', '-c', 'user.email=test@example.test'];
-    return execFileSync('git', [...who, ...words], { cwd: this.folder, encoding: 'utf8', stdio: 'pipe' }).trim();
+    // Otherwise each commit starts a second program.
+    const options = [...who, '-c', 'maintenance.auto=false'];
+    return execFileSync('git', [...options, ...words], { cwd: this.folder, encoding: 'utf8', stdio: 'pipe' }).trim();
   }
 
   /** Right-clicks a folder or a Dockerfile in the Explorer. */
@@ -259,8 +261,7 @@ export class Computer {
   /** Commits all files and pushes them. `subtree` is a folder that is pushed as the top of the repository. */
   async push(app: string, subtree?: string): Promise<Shown[]> {
     this.commit();
-    const commit = this.git(...(subtree ? ['commit-tree', '-mPart', `HEAD:${subtree}`] : ['rev-parse', 'HEAD']));
-    return await this.pushCommit(app, commit);
+    return await this.pushCommit(app, subtree ? this.git('commit-tree', '-mPart', `HEAD:${subtree}`) : 'HEAD');
   }
 
   /** `before` runs ahead of each request of the hook. */

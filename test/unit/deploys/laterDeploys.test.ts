@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { hashOf } from '../../../src/core/model/hash';
+import { LEFT_TO_CI } from '../../form';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
 import { BROKEN, CRASHES, MemoryCluster } from './memoryCluster';
 
@@ -218,7 +219,7 @@ describe('A deploy of several apps', () => {
   });
 });
 
-describe('A renamed service', () => {
+describe('A renamed service', LEFT_TO_CI, () => {
   const withService = (name: string, place: string): Files => ({
     Dockerfile,
     [`${place}/Dockerfile`]: dockerfileOf(`${place}/Dockerfile`),
@@ -262,7 +263,7 @@ describe('A renamed service', () => {
   });
 });
 
-describe('What is built', () => {
+describe('What is built', LEFT_TO_CI, () => {
   const STAGED = {
     Dockerfile: dockerfileOf('Dockerfile', ['live', 'debugging']),
     'compose.yaml': 'services:\n  web: { build: { context: ., target: "${STAGE:-}" }, ports: [80] }',

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { SchemaAdapter } from '../../../src/agent/database/dumps/adaptSchema';
+import { LEFT_TO_CI } from '../../form';
 import { CLUSTER, textOf, type Files } from './computer';
 import { CRASHES } from './memoryCluster';
 import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
@@ -216,7 +217,7 @@ describe('A new SQL file', () => {
   });
 });
 
-describe('A new SQL file beside migrations that were not run', () => {
+describe('A new SQL file beside migrations that were not run', LEFT_TO_CI, () => {
   const WITH_ADMIN = {
     'migrations/001_users.sql': "CREATE TABLE users (id int, password text); INSERT INTO users VALUES (1, 'a');",
   };
@@ -271,7 +272,7 @@ describe('A new SQL file beside migrations that were not run', () => {
   }
 });
 
-describe('A migration whose title ends like that of a downward one', () => {
+describe('A migration whose title ends like that of a downward one', LEFT_TO_CI, () => {
   for (const writesAppFile of [false, true])
     it(`is offered, unless it undoes another${writesAppFile ? ', with deis.jsonc' : ''}`, async (t) => {
       const { computer, applied, deploy } = await deployWithSql(t, USERS, writesAppFile);

@@ -9,7 +9,7 @@ import { makePlan } from '../../../src/core/deploy/guess/plan/makePlan';
 import { readFacts } from '../../../src/core/deploy/guess/plan/readFacts';
 import { ClusterError } from '../../../src/core/model/errors';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
-import { IS_LONG } from '../../form';
+import { IS_LONG, sample } from '../../form';
 import { ObservedCluster } from '../promise/observedCluster';
 import { listProjects, type StoredProject } from '../promise/projects';
 import { textOf } from './computer';
@@ -43,8 +43,9 @@ describe(
     const wanted = process.env['DEIS_TEST_CASES'] ?? '';
     // Django's allowed hosts have every name of the app.
     const isInShortForm = (name: string, index: number): boolean => index % 80 === 0 || name === 'plans/photos';
-    for (const project of listProjects().filter(
-      ({ name }, index) => name.includes(wanted) && (IS_LONG || isInShortForm(name, index)),
+    for (const project of sample(
+      listProjects().filter(({ name }, index) => name.includes(wanted) && (IS_LONG || isInShortForm(name, index))),
+      8,
     ))
       it(project.name, async (t) => {
         const written: unknown[] = [];

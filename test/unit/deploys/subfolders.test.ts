@@ -1,6 +1,7 @@
 /** The life of a site whose pages and API are in subfolders. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { LEFT_TO_CI } from '../../form';
 import { compose, Dockerfile } from '../core/deploy/plans';
 import { express, inside, manifest, site, vite } from '../core/deploy/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
@@ -133,7 +134,7 @@ describe('A site in subfolders', () => {
   });
 });
 
-describe('Pages whose Dockerfile starts a development server', () => {
+describe('Pages whose Dockerfile starts a development server', LEFT_TO_CI, () => {
   const FILES = {
     ...SITE,
     'client/Dockerfile': 'FROM node\nCOPY . .\nEXPOSE 5173\nCMD npx vite',
@@ -172,7 +173,7 @@ describe('Pages whose Dockerfile starts a development server', () => {
   });
 });
 
-describe('A site whose pages a server renders', () => {
+describe('A site whose pages a server renders', LEFT_TO_CI, () => {
   const rendered = (page: string, api?: Files): Files => ({
     ...site({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': page }, api),
     ...code(1),
@@ -207,7 +208,7 @@ describe('A site whose pages a server renders', () => {
   });
 });
 
-describe('A program that deploys subfolders', () => {
+describe('A program that deploys subfolders', LEFT_TO_CI, () => {
   it('is told its choices, and gets the one that it passes', async (t) => {
     const { computer, running } = await open(t, { ...SITE, ...ADMIN });
 

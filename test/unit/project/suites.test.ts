@@ -15,7 +15,7 @@ interface Stage {
   readonly isShared?: boolean;
 }
 interface Plan {
-  readonly steps: readonly (Stage & { options: { isShort?: boolean } })[];
+  readonly steps: readonly (Stage & { options: { isShort?: boolean; isQuick?: boolean } })[];
   readonly isRecorded?: boolean;
 }
 
@@ -237,6 +237,14 @@ describe('The plan of a run', () => {
     assert.ok(makePlan([], undefined, () => []).steps.every(({ options }) => options.isShort));
     assert.equal(isShort('release', []), false);
     assert.equal(isShort('release', ['outages']), true);
+  });
+
+  it('has the quick form of the tests only in npm test', () => {
+    const lists = [[], ['ci'], ['rest'], ['all'], ['unit'], ['release'], ['suite', 'unit']];
+    const isQuick = (words: string[]) =>
+      makePlan(words, undefined, () => []).steps.some(({ options }) => options.isQuick);
+
+    assert.deepEqual(lists.filter(isQuick), [[]]);
   });
 
   it('changes the record of passed stages only for a release or a named suite', () => {

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { seedOf } from '../../faults/random.mjs';
-import { IS_LONG } from '../../form';
+import { IS_LONG, sample } from '../../form';
 import { COMMITS } from './commits';
 import { draftCorrection, findProblems, readCorrections } from './differences';
 import { EDITS } from './edits';
@@ -42,7 +42,7 @@ function isSelected({ name }: Case): boolean {
 }
 
 describe('A program gets what the last release gave it', onPosix, () => {
-  for (const chosen of cases.filter(isSelected))
+  for (const chosen of sample(cases.filter(isSelected), 8))
     it(chosen.name, async (t) => {
       const { name } = chosen;
       assert.ok(records.has(name), `${name} has no record of the last release. Run: ${RECORD}`);

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import { describeAlerts } from '../../../../src/agent/alerts/alertCalls';
 import { DAY } from '../../../../src/core/model/measures';
+import { LEFT_TO_CI } from '../../../form';
 import { addressOf, NODES, Simulation } from './simulation';
 
 const GB = 2 ** 30;
 const DAY_SECONDS = DAY / 1000;
 
 let cluster: Simulation;
-beforeEach(() => void (cluster = new Simulation()));
 
 const reminders = () => cluster.received.filter(({ kind }) => kind === 'reminder');
 const news = () => cluster.events.filter((event) => event !== 'problem reminder');
@@ -52,7 +52,9 @@ function assertWeekly(since: number): void {
   assert.ok(cluster.seconds - (times.at(-1) ?? 0) <= 8 * DAY_SECONDS, 'The reminders have stopped.');
 }
 
-describe('In 180 days without its owner, a cluster', () => {
+describe('In 180 days without its owner, a cluster', LEFT_TO_CI, () => {
+  beforeEach(() => void (cluster = new Simulation()));
+
   it('says nothing while all is well, and keeps up its heartbeat', async () => {
     storeBackups({ databases: [{ app: 'blog', restoreTest: { outcome: 'passed' } }] });
     storeDatabases({ app_blog: GB });

@@ -7,7 +7,7 @@ import { EMPTY_LEDGER, type Message } from '../../../../src/agent/cluster/alerts
 
 const gapsOf = (times: number[]): number[] => times.slice(1).map((time, index) => time - (times[index] ?? 0));
 let cluster: Simulation;
-beforeEach(() => void (cluster = new Simulation()));
+const renewCluster = (): void => void (cluster = new Simulation());
 
 async function announce(nodes: number[], minutes: number): Promise<void> {
   const maintenance = { addresses: nodes.map(addressOf), at: cluster.time, ms: minutes * 60_000 };
@@ -16,6 +16,8 @@ async function announce(nodes: number[], minutes: number): Promise<void> {
 }
 
 describe('Alerts about nodes', () => {
+  beforeEach(renewCluster);
+
   it('reports a dead leader once, even if all agents restart, and its return once', async () => {
     await cluster.off(1).pass(2);
     assert.match(
@@ -97,6 +99,8 @@ describe('Alerts about nodes', () => {
 });
 
 describe('Alerts about the quorum', () => {
+  beforeEach(renewCluster);
+
   it('reports the loss once, also across a reboot, and then its return and the nodes that stay dead', async () => {
     await cluster.off(1, 2, 3).pass(2);
     assert.match(cluster.received[0]?.text ?? '', /2 of 5 nodes are up, and 3 are needed.*Recover Quorum/);
@@ -125,6 +129,8 @@ describe('Alerts about the quorum', () => {
 });
 
 describe('Alerts during planned work', () => {
+  beforeEach(renewCluster);
+
   it('skips the node that is being updated until its turn expires, but not another one', async () => {
     cluster.state.turn = {
       kind: 'turn',
@@ -161,6 +167,8 @@ describe('Alerts during planned work', () => {
 });
 
 describe('The delivery of alerts', () => {
+  beforeEach(renewCluster);
+
   it('backs off, and delivers in order when the webhook is back', async () => {
     cluster.answer = () => ({ problem: 'Down.' });
     await cluster.off(1).pass(5);

@@ -1,4 +1,5 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
@@ -35,11 +36,11 @@ export const compose = (...services: string[]): Files => ({
 /** Beside the folder is a file that no plan may read. */
 export async function folderOf(t: TestContext, files: Files): Promise<string> {
   const home = await mkdtemp(path.join(os.tmpdir(), 'deis-plan-'));
-  t.after(() => rm(home, { recursive: true }));
+  t.after(() => rmSync(home, { recursive: true }));
   const all = { '../outside/values': 'LEAKED=1', '../outside/Dockerfile': Dockerfile, ...files };
   for (const [name, text] of Object.entries(all)) {
-    await mkdir(path.dirname(path.join(home, 'shop', name)), { recursive: true });
-    await writeFile(path.join(home, 'shop', name), text);
+    mkdirSync(path.dirname(path.join(home, 'shop', name)), { recursive: true });
+    writeFileSync(path.join(home, 'shop', name), text);
   }
   return path.join(home, 'shop');
 }

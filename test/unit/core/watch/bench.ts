@@ -18,7 +18,8 @@ export class Bench {
   cacheFolder = '';
   observer = this.open();
 
-  constructor() {
+  /** Call it inside `describe`. Outside, its hooks would run for each test of every file in the process. */
+  renewForEachTest(): void {
     beforeEach(async () => {
       this.cacheFolder = await mkdtemp(path.join(os.tmpdir(), 'deis-watch-'));
       this.world = new FakeWorld();

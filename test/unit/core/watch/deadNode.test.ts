@@ -6,6 +6,8 @@ import { machineId } from './fakeWorld';
 const bench = new Bench();
 
 describe('A dead node', () => {
+  bench.renewForEachTest();
+
   it('a dead node does not delay the state of the others', async () => {
     bench.world.node('deis-2').ssh = 'mute';
     await bench.watch();

@@ -7,6 +7,8 @@ import { Bench } from './bench';
 const bench = new Bench();
 
 describe('The droplets of a cluster', () => {
+  bench.renewForEachTest();
+
   it('droplets with the tag that are not in the journal are reported', async () => {
     const nodes = bench.world.cluster().nodes.slice(0, 4);
     await bench.watch({ nodes });

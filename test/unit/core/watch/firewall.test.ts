@@ -12,6 +12,8 @@ const change = (edit: (rules: readonly FirewallRule[]) => readonly FirewallRule[
 const aMinute = (): Promise<void> => bench.world.time.advance(75_000);
 
 describe('The cloud firewall of a cluster', () => {
+  bench.renewForEachTest();
+
   it('a cluster with its original firewall is healthy, and the check makes one list call a minute', async () => {
     await bench.watch();
     assert.deepEqual([bench.cluster.state, bench.cluster.problem], ['healthy', undefined]);

@@ -25,6 +25,8 @@ function assertNoMember(): void {
 }
 
 describe("A droplet that was made again by hand under a node's name", () => {
+  bench.renewForEachTest();
+
   for (const privateAddress of ['10.0.0.9', '10.0.0.3']) {
     it(`is not a member with the cluster's tag and the address ${privateAddress}`, async () => {
       const again = await makeAgain({ privateAddress });

@@ -11,6 +11,8 @@ import { SPEC } from '../../../samples';
 const bench = new Bench();
 
 describe('The observer', () => {
+  bench.renewForEachTest();
+
   it('the observer makes calls only while there are watchers', async () => {
     bench.observer.track(bench.world.cluster());
     await bench.world.time.advance(60_000);
@@ -245,6 +247,8 @@ describe('The observer', () => {
 });
 
 describe('The observer in a new window', () => {
+  bench.renewForEachTest();
+
   const savedFiles = (): Promise<string[]> => readdir(bench.cacheFolder);
   const hasSaved = async (): Promise<boolean> => (await savedFiles()).includes('deis-ab12c.seen.json');
 
@@ -302,6 +306,8 @@ describe('The observer in a new window', () => {
 });
 
 describe('The state during a setup', () => {
+  bench.renewForEachTest();
+
   it('a stopped setup is shown with its step and the command to run', async () => {
     const steps = [
       { id: 'ssh', title: 'Wait for SSH', state: 'done' as const },

@@ -7,6 +7,8 @@ const bench = new Bench();
 const FOUR_UP = '4 of 5 etcd members are up; 1 more may fail';
 
 describe('Overloaded nodes', () => {
+  bench.renewForEachTest();
+
   async function hangAfter(cpuFiles: () => string): Promise<void> {
     bench.world.node('deis-2').cpuFiles = cpuFiles;
     await bench.watch();

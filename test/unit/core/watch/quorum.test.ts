@@ -6,6 +6,8 @@ import { machineId } from './fakeWorld';
 const bench = new Bench();
 
 describe('The quorum of a cluster', () => {
+  bench.renewForEachTest();
+
   it('a cluster is at risk if no more members may fail', async () => {
     await bench.watch();
     bench.world.powerOff('deis-1');
@@ -203,6 +205,8 @@ describe('The quorum of a cluster', () => {
 });
 
 describe('A healthy cluster', () => {
+  bench.renewForEachTest();
+
   it('the snapshot of a healthy cluster is complete', async () => {
     await bench.watch();
 

@@ -18,6 +18,8 @@ async function refreshed(): Promise<ClusterSnapshot> {
 }
 
 describe('A refresh while other checks run', () => {
+  bench.renewForEachTest();
+
   it('a setup ends as healthy and never looks degraded, wherever the running check is', async () => {
     for (let atMs = 0; atMs < 2_000; atMs += 70) {
       const { world } = bench;

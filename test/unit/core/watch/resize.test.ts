@@ -36,6 +36,8 @@ async function costInNewWindow(): Promise<string> {
 }
 
 describe('The cost so far', () => {
+  bench.renewForEachTest();
+
   it('prices each size for its own time, also if no window was open at the resize', async () => {
     await costInNewWindow();
     await wait(10);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { healthOf } from '../../../../../src/core/model/units';
+import { sample } from '../../../../form';
 import { Bench } from '../../../core/watch/bench';
 import { CrashingUnit } from './crashingUnit';
 
@@ -20,8 +21,10 @@ function recordStates(): { readonly states: string[]; lastAt: number } {
 }
 
 describe('A unit that crashes while the tree watches', () => {
+  bench.renewForEachTest();
+
   // The first one crashes at once, the second one when a component of Deis begins its work.
-  for (const upMs of [1_000, 22_000]) {
+  for (const upMs of sample([1_000, 22_000], 2)) {
     it(`a unit that crashes again and again after ${upMs / 1_000} s makes the cluster degraded once, until it has recovered`, async () => {
       const { time } = bench.world;
       await bench.watch();

@@ -6,6 +6,8 @@ import { machineId } from '../../../core/watch/fakeWorld';
 const bench = new Bench();
 
 describe('The units in fleet', () => {
+  bench.renewForEachTest();
+
   it('fleet is read through another node if the first one fails', async () => {
     for (const name of ['deis-1', 'deis-2', 'deis-4']) {
       bench.world.node(name).fleet = 'broken';

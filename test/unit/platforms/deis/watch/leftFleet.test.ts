@@ -12,6 +12,8 @@ function leaveFleet(node: number): void {
 }
 
 describe('A node that fleet does not list', () => {
+  bench.renewForEachTest();
+
   it('is named at once, and needs a repair when no boot explains it', async () => {
     const { machines, instances } = bench.world;
     leaveFleet(4);

@@ -9,6 +9,8 @@ const bench = new Bench();
 const problem = (): string => bench.cluster.problem ?? '';
 
 describe('A finished cluster', () => {
+  bench.renewForEachTest();
+
   it('a destroyed swapon.service is reported with Repair Cluster, unless an operation is running', async () => {
     await bench.watch();
     assert.equal(bench.cluster.state, 'healthy');

@@ -28,6 +28,8 @@ const ALL = platformUnits(5).map(({ name }) => name);
 const without = (...gone: string[]): string[] => ALL.filter((name) => !gone.includes(name));
 
 describe('The platform of a cluster', () => {
+  bench.renewForEachTest();
+
   it('a stopped platform is reported with the command to run, and a cluster without a platform is healthy', async () => {
     usePlatform(ALL, 'loaded');
     await bench.watch({ spec: PRACTICE_SPEC });

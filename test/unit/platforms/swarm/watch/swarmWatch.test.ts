@@ -78,6 +78,8 @@ class Agents {
 }
 
 describe('Watching a Swarm cluster', () => {
+  bench.renewForEachTest();
+
   let agents: Agents;
   beforeEach(async () => {
     agents = new Agents();

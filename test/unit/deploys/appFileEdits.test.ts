@@ -9,7 +9,7 @@ import { answering, askedIn, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN, CRASHES } from './memoryCluster';
 import { API, APPLY, CODE, deployed, Dockerfile, fileOf, open, PAGES, withEnv } from './declaredSite';
 
-describe('An edit of deis.jsonc', () => {
+describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
   const EDIT = {
     redis: true,
     health: '/ready',

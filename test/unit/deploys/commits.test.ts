@@ -80,7 +80,7 @@ for (const [way, release] of sample(Object.entries(WAYS), 2))
       });
   });
 
-describe('A deploy from the window', () => {
+describe('A deploy from the window', LEFT_TO_CI, () => {
   it('names its commit, and its uncommitted changes', async (t) => {
     const { ann, summary } = await team(t);
     // The first deploy has written deis.jsonc.

@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/records';
 import { createRandom } from '../../faults/random.mjs';
-import { IS_LONG, IS_QUICK } from '../../form';
+import { IS_LONG, LEFT_TO_CI } from '../../form';
 import { CLUSTER, CONTEXT, textOf, type Computer, type Shown } from './computer';
 import type { MemoryCluster } from './memoryCluster';
 import { fileWith, staging } from './staging';
 
-const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? (IS_LONG ? 12 : IS_QUICK ? 1 : 3));
+const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? (IS_LONG ? 12 : 3));
 const FIRST_SEED = Number(process.env['DEIS_FIRST_SEED'] ?? 1);
 const STEPS = 30;
 const NAMES = ['PAY_URL', 'SEND_MAIL', 'CALLBACK'];
@@ -224,7 +224,7 @@ const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' }
 
 describe('A history of one file under two names replaces nothing of the user without her answer', onPosix, () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++)
-    it(`with seed ${seed}`, async (t) => {
+    it(`with seed ${seed}`, LEFT_TO_CI, async (t) => {
       const first = { env: { PAY_URL: 'one' }, workers: 1, generates: seed % 3 !== 0, migrates: true };
       const { cluster, computer } = await staging(t, siteOf(first));
       await computer.deployAsProgram('shop');

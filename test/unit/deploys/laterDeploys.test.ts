@@ -151,7 +151,7 @@ describe('The edits of a later deploy', () => {
   });
 });
 
-describe('A deploy of several apps', () => {
+describe('A deploy of several apps', LEFT_TO_CI, () => {
   it('says which run the new code if a later one does not start', async (t) => {
     const { computer, codes } = await deployed(t, WITH_API);
     computer.write({ ...code(2), [CRASHES]: '' });

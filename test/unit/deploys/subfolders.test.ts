@@ -36,7 +36,7 @@ async function deployedWithoutFile(t: TestContext, files: Files = SITE, ...answe
   return opened;
 }
 
-describe('A site in subfolders', () => {
+describe('A site in subfolders', LEFT_TO_CI, () => {
   it('gets public pages, and a private API with the database behind /api', async (t) => {
     const { cluster, running, paths } = await deployed(t);
 
@@ -173,7 +173,7 @@ describe('Pages whose Dockerfile starts a development server', LEFT_TO_CI, () =>
   });
 });
 
-describe('A site whose pages a server renders', LEFT_TO_CI, () => {
+describe('A site whose pages a server renders', () => {
   const rendered = (page: string, api?: Files): Files => ({
     ...site({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': page }, api),
     ...code(1),

@@ -5,6 +5,7 @@ import { AgentError } from '../../../src/agent/errors';
 import type { SqlText } from '../../../src/core/model/tables';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { updateApp } from '../../../src/agent/cluster/records';
+import { LEFT_TO_CI } from '../../form';
 import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 import { askedAboutSql, WAYS } from './sqlSite';
@@ -95,7 +96,7 @@ describe('The "init" command of a deis.jsonc', () => {
 });
 
 for (const [writesAppFile, how] of WAYS)
-  describe(`A project's SQL file, ${how},`, () => {
+  describe(`A project's SQL file, ${how},`, LEFT_TO_CI, () => {
     const start = (t: TestContext, files?: Files) => startApp(t, files, writesAppFile);
     const deployed = (t: TestContext, files?: Files) => deployApp(t, files, writesAppFile);
 

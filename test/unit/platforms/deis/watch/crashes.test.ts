@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { healthOf } from '../../../../../src/core/model/units';
-import { sample } from '../../../../form';
+import { LEFT_TO_CI } from '../../../../form';
 import { Bench } from '../../../core/watch/bench';
 import { CrashingUnit } from './crashingUnit';
 
@@ -20,11 +20,11 @@ function recordStates(): { readonly states: string[]; lastAt: number } {
   return shown;
 }
 
-describe('A unit that crashes while the tree watches', () => {
+describe('A unit that crashes while the tree watches', LEFT_TO_CI, () => {
   bench.renewForEachTest();
 
   // The first one crashes at once, the second one when a component of Deis begins its work.
-  for (const upMs of sample([1_000, 22_000], 2)) {
+  for (const upMs of [1_000, 22_000]) {
     it(`a unit that crashes again and again after ${upMs / 1_000} s makes the cluster degraded once, until it has recovered`, async () => {
       const { time } = bench.world;
       await bench.watch();

@@ -78,6 +78,8 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
+      # npm test skips the slow unit tests.
+      - run: npm run test:unit
 
   # @vscode/test-electron downloads the editor, in which a test creates a cluster.
   desktop:

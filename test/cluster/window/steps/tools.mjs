@@ -27,10 +27,12 @@ export const tools = {
     assert.match(await eventually(() => call(window, 'deis_status')), /SECRET_KEY/);
     assert.match(await callAndAnswer(window, 'deis_setValues', { values: { UNWANTED: 'yes' } }, 'Cancel'), /Canceled/);
 
-    const output = await callAndAnswer(window, 'deis_run', { command: 'env; echo "${DATABASE_URL##*/}"' }, 'Yes');
+    const command = 'env; login=${DATABASE_URL%@*}; echo "${login##*:} opens ${DATABASE_URL##*/}"';
+    const output = await callAndAnswer(window, 'deis_run', { command }, 'Yes');
     assert.match(output, /exited with code 0[^]*DATABASE_URL=\[hidden\]/);
     assert.match(output, /SECRET_KEY=\[hidden\]/);
-    assert.doesNotMatch(output, /UNWANTED|app_guestbook/);
+    assert.match(output, /^\[hidden\] opens app_guestbook$/m);
+    assert.doesNotMatch(output, /UNWANTED/);
     assert.match(await call(window, 'deis_logs'), / web\.\d/);
 
     const values = { DATABASE_URL: '${{database.url}}2' };

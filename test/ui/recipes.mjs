@@ -169,11 +169,14 @@ export async function acceptDefault(page, title) {
 /** Answers the dialog with this title that asks for a file or a folder. It ignores its button while it reads a folder. */
 export async function chooseFile(page, title, file) {
   await question(page, title);
-  const box = page.locator('.quick-input-widget');
+  const button = quickInput(page).getByRole('button', { name: /^(OK|Choose|Copy|Copy Here|Import Access)$/ });
+  await button.waitFor();
+  // The next question appears in the same box, so only the button shows that the dialog has closed.
   await retry(page, `${file} can't be chosen`, async (timeout) => {
-    await box.locator('.quick-input-box input').fill(file, { timeout });
-    await box.getByRole('button', { name: /^(OK|Choose|Copy|Copy Here|Import Access)$/ }).click({ timeout });
-    await box.waitFor({ state: 'hidden', timeout });
+    if (await button.isHidden()) return;
+    await quickInput(page).locator('.quick-input-box input').fill(file, { timeout });
+    await button.click({ timeout });
+    await button.waitFor({ state: 'hidden', timeout });
   });
 }
 

@@ -26,7 +26,7 @@ export async function openUnusedCluster(story: TestContext): Promise<OpenCluster
   return await openShared(story);
 }
 
-/** It runs PostgreSQL, and has none of the apps, data and backups of earlier files. */
+/** It runs PostgreSQL, and has none of the apps, data, backups and git keys of earlier files. */
 export async function openEmptiedCluster(story: TestContext): Promise<OpenCluster> {
   const cluster = await openShared(story);
   const { operator, id } = cluster;
@@ -38,6 +38,8 @@ export async function openEmptiedCluster(story: TestContext): Promise<OpenCluste
   await Promise.all(apps.map((app) => operator.apps.destroy(id, app.id, context)));
   for (const { app } of database?.databases ?? []) await operator.databases.destroy(id, app, context);
   for (const { app } of redis) await operator.redis.destroy(id, app, context);
+  for (const { fingerprint } of await operator.git.listKeys(id, context.signal))
+    await operator.git.removeKey(id, fingerprint, context.signal);
   return cluster;
 }
 

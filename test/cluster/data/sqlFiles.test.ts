@@ -114,6 +114,8 @@ it('A new SQL file changes the tables of a running app', { timeout: 20 * MINUTE 
     write('app.py', codeReading('name || phone'));
     const { offered, warnings, page: changed } = await deploy('user');
     assert.deepEqual([offered, changed], [[PHONE], '200 Bonn0221']);
-    assert.match(warnings, /at most 20 seconds[^]*not applied migrations\/reset.sql[^]*Add "migrations\/"/);
+    assert.match(warnings, /at most 20 seconds[^]*not applied migrations\/reset.sql/);
+    // The whole folder would include reset.sql.
+    assert.match(warnings, /Add "migrations\/002_phone.sql" to the end of "sql"/);
   });
 });

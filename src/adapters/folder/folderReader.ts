@@ -38,9 +38,16 @@ async function listDockerfiles(folder: string): Promise<string[]> {
     .sort((a, b) => Number(b === DOCKERFILE) - Number(a === DOCKERFILE));
 }
 
-async function listNames(folder: string, name = '.'): Promise<string[]> {
+const readFolderNames = async (real: string): Promise<string[]> =>
+  (await listEntries(real)).flatMap(({ name, type }) => (type.isFile() ? [] : name));
+
+async function listNames(
+  folder: string,
+  name = '.',
+  readNames: (real: string) => Promise<string[]> = readdir,
+): Promise<string[]> {
   const names = await resolveInside(folder, name)
-    .then((real) => readdir(real))
+    .then(readNames)
     .catch((error: unknown) => {
       if (isMissing(error)) return [];
       throw unreadable(path.join(folder, name), error);
@@ -79,6 +86,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     locate: (folder, name) => locate(folder, nameOf(name)),
     pack: (folder, signal) => pack(folder, dockerfile, signal),
     list: listNames,
+    listFolders: (folder, name) => listNames(folder, name, readFolderNames),
     convertLineEnds,
     translateGitignore: (folder, { withExcludes, named } = {}) =>
       translateGitignore(folder, readText, withExcludes, named),

@@ -36,6 +36,8 @@ export interface FolderReader {
   pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
   /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
   list(folder: string, name: string): Promise<string[]>;
+  /** The same without plain files. Links stay in the list, because they may lead to folders. */
+  listFolders(folder: string, name: string): Promise<string[]>;
   /** Changes a file's line ends from CRLF to LF. */
   convertLineEnds(folder: string, name: string): Promise<void>;
   /** `withExcludes` adds what git ignores only on this computer, as by `.git/info/exclude`. `named` are files that count even if they don't exist. */

@@ -60,7 +60,8 @@ async function describeFindings(services: Services, task: Task, context: Operati
     },
   );
   const { values, isComplete } = await core.deploys.readEnvValues(folder);
-  if (!isComplete) throw invalidInput(`A .env file in ${folder} can't be read.`);
+  if (!isComplete)
+    throw invalidInput(`A .env file in ${folder} can't be read, or there are too many folders to search.`);
   const planned = typeof found === 'string' ? [] : appsOf(found.plan);
   const { known = [], log } = cluster
     ? await readSite({ core, cluster, app }, [...apps, ...planned], logOf, context)

@@ -1,6 +1,7 @@
 /** What the prompt and the tools tell a coding agent about a build. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { AgentError } from '../../../src/agent/errors';
 import { readEnvValues } from '../../../src/core/deploy/guess/plan/read/envValues';
 import type { FolderReader } from '../../../src/core/ports/programs';
@@ -8,6 +9,7 @@ import { destroyApp } from '../../../src/ui/apps/commands';
 import { stuckFolders } from '../../../src/ui/calls/stuck';
 import { askCodingAgent } from '../../../src/ui/tools/askAgent';
 import { MAX_DATA } from '../../../src/ui/tools/toolCall';
+import { folderOf } from '../core/deploy/plans';
 import { openEditor } from './codingAgent';
 import { answering, CLUSTER } from './computer';
 import type { MemoryCluster } from './memoryCluster';
@@ -44,21 +46,22 @@ it('A prompt hides the values that the app had at its failure, after they are re
   assert.deepEqual([atFirst, afterChange, await ask()], Array(3).fill('got [hidden]'));
 });
 
-it('The values of a .env file are found behind a folder with thousands of files', async () => {
-  const entries: Record<string, string[]> = {
-    '.': ['data', 'services', 'shop.api'],
-    '': ['data', 'services', 'shop.api'],
-    'data/': Array.from({ length: 6_000 }, (_, index) => `${index}.json`),
-    'services/': ['api'],
-    'services/api/': ['.env'],
-    'shop.api/': ['.env'],
+it('The values of a .env file are found behind a folder with thousands of files', async (t) => {
+  const files = Array.from({ length: 3_000 }, (_, index) => [`data/${index}`, `data/${index}.json`]).flat();
+  const envFiles = ['services/api/.env', 'services/shop.api/.env'];
+  const folder = await folderOf(t, Object.fromEntries([...files, ...envFiles].map((name) => [name, `KEY=${name}`])));
+  const { values, isComplete } = await readEnvValues(folderReader, folder);
+  assert.deepEqual(new Set(values.map(([, value]) => value)), new Set(envFiles));
+  assert.equal(isComplete, true);
+});
+
+it('The values to hide count as incomplete in a project with more than 20,000 folders', async () => {
+  const names = Array.from({ length: 20_001 }, (_, index) => `${index}`);
+  const folders: Pick<FolderReader, 'list' | 'listFolders'> = {
+    list: async () => [],
+    listFolders: async (_folder, name) => (name === '' ? names : []),
   };
-  const folders: Pick<FolderReader, 'list' | 'readText'> = {
-    list: async (_folder, name = '.') => entries[name] ?? [],
-    readText: async (_folder, name) => `KEY=${name}`,
-  };
-  const { values } = await readEnvValues(folders as FolderReader, 'shop');
-  assert.deepEqual(new Set(values.map(([, value]) => value)), new Set(['services/api/.env', 'shop.api/.env']));
+  assert.equal((await readEnvValues(folders as FolderReader, 'shop')).isComplete, false);
 });
 
 it('deis_deploy says that it has rewritten the Dockerfile for a compiler', async (t) => {

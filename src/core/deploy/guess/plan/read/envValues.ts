@@ -1,5 +1,4 @@
 /** Reads the values of a folder's .env files, so that they can be hidden. */
-import path from 'node:path';
 import type { NamedValue } from '../../../../hiding/hideValues';
 import { parseEnvFile } from '../../../../parse/envFile';
 import type { FolderReader } from '../../../../ports/programs';
@@ -7,14 +6,12 @@ import { openProject } from '../../facts/project';
 import { walk } from '../../../source/walk';
 import { EXAMPLE_FILE } from '../../../env/readValues';
 
-const LIMITS = { folders: 5_000, depth: 4 };
+const LIMITS = { folders: 20_000, depth: 4 };
 const ENV_FILE = /^\.env(?:rc$|$|[._-])|\.env$/i;
 /** Django projects from cookiecutter have files such as .envs/.production/.postgres. */
 const IN_ENV_FOLDER = /(?:^|\/)\.envs\//;
-/** Installed packages, and the sources and pictures that would use up the limit. */
-const HAS_NONE =
-  /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$|\.(?:[cm]?tsx?|jsx|py|go|rb|php|java|png|jpg|svg)$/;
-const HAS_NONE_OR_EXTENSION = new RegExp(String.raw`${HAS_NONE.source}|.\.\w+$`);
+/** These folders have the history and installed packages. */
+const HAS_NONE = /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$/;
 
 /** A build may print the whole file, so it also takes a value that is a comment, or that a later line replaces. */
 function valuesIn(text: string): NamedValue[] {
@@ -31,25 +28,24 @@ function valuesIn(text: string): NamedValue[] {
 
 interface EnvValues {
   readonly values: readonly NamedValue[];
-  /** False: a file can't be read. */
+  /** False: a file can't be read, or there are too many folders. */
   readonly isComplete: boolean;
 }
 
 /** An example file is left out, because its values are ordinary words. */
 export async function readEnvValues(folders: FolderReader, folder: string): Promise<EnvValues> {
   const project = await openProject(folders, folder);
-  const listWithout = async (skipped: RegExp): Promise<string[]> =>
-    (await walk(project, { limits: LIMITS, enters: (name) => !skipped.test(name) })).names;
-  // Every entry that may be a folder counts towards the limit, so a second walk skips all names with an extension.
-  const names = new Set([...(await listWithout(HAS_NONE)), ...(await listWithout(HAS_NONE_OR_EXTENSION))]);
   const values: NamedValue[][] = [];
-  for (const file of names) {
-    const name = path.posix.basename(file);
-    if ((ENV_FILE.test(name) || IN_ENV_FOLDER.test(file)) && !EXAMPLE_FILE.test(name))
-      values.push(valuesIn(await project.read(file)));
+  // The walk gets only folders, so that no number of files can use up its limit.
+  async function list(parent: string): Promise<string[]> {
+    for (const name of await project.list(parent))
+      if ((ENV_FILE.test(name) || IN_ENV_FOLDER.test(parent)) && !EXAMPLE_FILE.test(name))
+        values.push(valuesIn(await project.read(parent + name)));
+    return await folders.listFolders(folder, parent).catch(() => []);
   }
+  const { tooMany } = await walk({ list }, { limits: LIMITS, enters: (name) => !HAS_NONE.test(name) });
   return {
     values: values.flat().filter(([, value]) => value.trim() !== ''),
-    isComplete: project.unreadable.size === 0,
+    isComplete: project.unreadable.size === 0 && tooMany.length === 0,
   };
 }

@@ -4,7 +4,7 @@ import { whyNoMachines } from '../../scripts/base/needs.mjs';
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 
-/** It needs root, and the whole computer for about 50 minutes. BENCH_RUNS=1 and BENCH_SKIP=refresh,memory shorten it. */
+/** It needs root, and the whole computer for about 35 minutes. BENCH_RUNS=1 and BENCH_SKIP=refresh,memory shorten it. */
 export const isOnRequest = true;
 
 export const measure = () => measureCluster(process.env.BENCH_SKIP?.match(/\w+/g) ?? []);

@@ -73,20 +73,13 @@ export async function pushEachApp(trial: Trial, computer: Computer): Promise<voi
     await trial.step(`push ${app}`, () => computer.pushCommit(app, 'HEAD'));
 }
 
-interface Options {
-  readonly skipsPushes?: boolean;
-  /** Sees the cluster and the folder as the first deploy has left them. */
-  readonly onRunning?: (trial: Trial, computer: Computer) => void;
-}
-
-export const firstDeployOf = (project: StoredProject, { skipsPushes = false, onRunning }: Options): Case => ({
+export const firstDeployOf = (project: StoredProject, skipsPushes: boolean): Case => ({
   name: project.name,
   skipsPushes,
   async play(trial) {
     const computer = trial.cluster.addComputer();
     project.checkOut(computer);
     if (!(await deployFirst(trial, computer))) return;
-    onRunning?.(trial, computer);
     if (!skipsPushes) await pushEachApp(trial, computer);
   },
 });

@@ -1,5 +1,5 @@
 /** The files of this test. Each is JSON, and has the name of its case. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 const FOLDER = 'test/fixtures/promise';
@@ -19,7 +19,6 @@ function jsonFiles(folder: string) {
     list: (): string[] => listFiles(path.join(FOLDER, folder), '.json'),
     has: (name: string): boolean => existsSync(fileOf(name)),
     read: (name: string): unknown => JSON.parse(readFileSync(fileOf(name), 'utf8')),
-    remove: (name: string): void => rmSync(fileOf(name), { force: true }),
     write(name: string, data: unknown): void {
       mkdirSync(path.dirname(fileOf(name)), { recursive: true });
       writeFileSync(fileOf(name), `${JSON.stringify(data, undefined, 2)}\n`);
@@ -27,11 +26,7 @@ function jsonFiles(folder: string) {
   };
 }
 
-/** What the last release did in each case. */
+/** What each case does. */
 export const records = jsonFiles('records');
-/** What the last release left in the cluster and in the folder, for each project with a private app or with several apps. */
+/** What version 0.8.0 left in the cluster and in the folder, for projects with a private app or with several apps. They are never renewed. */
 export const states = jsonFiles('states');
-/** The results that differ on purpose, in one file for each area. */
-export const corrections = jsonFiles('corrected');
-
-export const readRecordedVersion = (): string => (jsonFiles('').read('release') as { version: string }).version;

@@ -1,4 +1,4 @@
-/** Apps that the last release has set up are deployed again. */
+/** Apps that an earlier release has set up are deployed again. */
 import assert from 'node:assert/strict';
 import { textOf, type User } from '../deploys/computer';
 import type { Fields } from './observedCluster';
@@ -16,10 +16,7 @@ const takingDefaults: User = ({ kind, choices }) => {
 const exposureOf = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([field]) => /^\S+ (?:access|paths)$/.test(field)));
 
-/** Whether there is more to keep than one public app. */
-export const isSite = (fields: Fields): boolean => Object.values(exposureOf(fields)).join() !== 'public';
-
-/** No corrected result can excuse a change of a running app's paths or access. */
+/** No renewed record can excuse a change of a running app's paths or access. */
 export const laterDeployOf = (project: StoredProject): Case => ({
   name: `running/${project.name}`,
   async play(trial) {

@@ -1,6 +1,4 @@
-/** What a deploy has left in the cluster and in the folder, so that another version can go on from there. */
-import { readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
+/** What an earlier release has left in the cluster and in the folder. Today's code goes on from there. */
 import type { Progress } from '../../../src/agent/cluster/peers';
 import { RECORD } from '../../../src/agent/cluster/recordStore';
 import type { Computer, Files } from '../deploys/computer';
@@ -20,28 +18,6 @@ export interface SavedState {
   readonly withTables: readonly string[];
   readonly configs: readonly SavedConfig[];
   readonly services: readonly unknown[];
-}
-
-function readDockerFiles({ folder }: Computer): Files {
-  const all = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => name.replaceAll(path.sep, '/'));
-  const names = all.filter((name) => /(?:^|\/)(?:Dockerfile|\.dockerignore)$/.test(name)).sort();
-  return Object.fromEntries(names.map((name) => [name, readFileSync(path.join(folder, name), 'utf8')]));
-}
-
-export function saveState({ memory, withTables }: ObservedCluster, computer: Computer): SavedState {
-  const { configs, services } = memory.nodes.swarm;
-  const ofApps = configs.rows.map(({ Spec }) => Spec).filter(({ Name }) => Name !== 'deis.git');
-  return {
-    files: readDockerFiles(computer),
-    withTables: [...withTables],
-    configs: ofApps.map(({ Name, Labels: { [RECORD]: record, ...labels }, Data }) => ({
-      name: Name,
-      labels,
-      record: record === undefined ? undefined : (JSON.parse(record) as unknown),
-      data: JSON.parse(Buffer.from(Data as string, 'base64').toString()) as unknown,
-    })),
-    services: services.rows.map(({ Spec }) => Spec),
-  };
 }
 
 export async function restoreState(cluster: ObservedCluster, computer: Computer, state: SavedState): Promise<void> {

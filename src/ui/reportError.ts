@@ -30,6 +30,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   registerSwap: { title: 'Register swapon.service', command: 'deis.swap.register' },
   repairCluster: { title: 'Repair Cluster', command: 'deis.cluster.repair' },
   addDatabase: { title: 'Add Database', command: 'deis.database.add' },
+  updateAgents: { title: 'Update Agents', command: 'deis.cluster.repair' },
   updateNodes: { title: 'Update Nodes', command: 'deis.cluster.updateNodes' },
   resizeNodes: { title: 'Resize Nodes…', command: 'deis.cluster.resizeNodes' },
   recoverQuorum: { title: 'Recover Quorum', command: 'deis.cluster.recoverQuorum' },

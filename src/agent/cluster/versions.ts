@@ -1,8 +1,7 @@
-/** Old and new agents run side by side, and any node may become the leader. So a feature is used only when every node knows it. */
+/** Old and new agents run side by side, and any node may become the leader. So a feature is stored only when every node knows it. */
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
-import { VERSION } from '../../protocol';
-import { oldAgentsMessage } from '../../protocol/rules';
+import { OLDEST_AGENT, oldAgentsMessage, VERSION } from '../../protocol';
 import type { ClusterView } from './clusterView';
 import { AGENT_LABEL, updateNode } from './members';
 import type { Peers } from './peers';
@@ -24,6 +23,9 @@ export function requireAgents(cluster: Cluster, version: number, feature: string
   const older = findOlderAgents(cluster, version);
   if (older.length > 0) throw new AgentError('oldAgents', oldAgentsMessage(feature, joinNames(older)));
 }
+
+/** For every request but the frozen ones, for a push and for the terminal. @throws AgentError oldAgents */
+export const requireFloor = (cluster: Cluster, feature = 'This'): void => requireAgents(cluster, OLDEST_AGENT, feature);
 
 /** Stores this agent's version in Swarm, so that it is known while the node is down. */
 export async function publishVersion({ view }: Cluster): Promise<void> {

@@ -28,8 +28,8 @@ async function endsProcesses(run: PlatformRun, { id, structure }: App, change: P
 }
 
 const explainFailedLook = (error: unknown): AppWarning =>
-  ClusterError.is(error) && error.remedy === 'updateNodes'
-    ? unchecked('its nodes have old agents, which Update Nodes replaces')
+  ClusterError.is(error) && error.remedy === 'updateAgents'
+    ? unchecked('its nodes have old agents, which Repair Cluster replaces')
     : unchecked('the cluster did not answer');
 
 /** What the change would erase. Undefined: the nodes have looked and found nothing, or the platform has no checks. */

@@ -33,7 +33,7 @@ async function ask(run: Run): Promise<Answer> {
         answers.push({ name, view });
         if (view.isCurrent) resolve();
       } catch (error) {
-        if (failedWith(error, 'incompatible')) {
+        if (failedWith(error, 'oldAgents')) {
           answers.push({ name, view: OF_OLD_AGENT });
           if (mayBeOld) resolve();
         } else if (ClusterError.is(error)) errors.push(error);

@@ -8,6 +8,8 @@ import {
   encodeRequest,
   type ErrorCode as Reason,
   type Input,
+  needOf,
+  oldAgentsMessage,
   STREAM_COMMAND,
   AgentEvent,
   type StreamName,
@@ -16,7 +18,7 @@ import {
   type Result,
   SOCKET_PATH,
 } from '../../../protocol';
-import { CALL_MS, type CallDeclaration } from '../../../protocol/declaration';
+import { CALL_MS, type CallDeclaration, type Need } from '../../../protocol/declaration';
 import type { Diagnosis } from '../../../core/deploy/diagnosis/rule';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
 import { Redactor } from '../../../core/model/redact';
@@ -45,7 +47,7 @@ const FACTS: Readonly<Record<Reason, ErrorFacts>> = {
   notMember: { code: 'swarmUnavailable', remedy: 'refresh' },
   agentDown: { code: 'swarmUnavailable', remedy: 'repairCluster' },
   incompatible: { code: 'commandFailed', remedy: 'repairCluster' },
-  oldAgents: { code: 'commandFailed', remedy: 'updateNodes' },
+  oldAgents: { code: 'commandFailed', remedy: 'updateAgents' },
   diskFull: { code: 'diskTooSmall' },
   buildFailed: { code: 'buildFailed' },
   pullFailed: { code: 'downloadFailed' },
@@ -92,13 +94,24 @@ function resultOf(node: NodeConnection, event: AgentEvent, schema: v.GenericSche
   throw badReply(replyOf(node), `${v.getDotPath(parsed.issues[0]) ?? 'its result'} is not valid`);
 }
 
+/** An old agent can only say that it does not know the request. */
+const explainRefusal =
+  (node: NodeConnection, { feature }: Need) =>
+  (error: unknown): never => {
+    if (!failedWith(error, 'incompatible')) throw error;
+    throw new AgentFailure('oldAgents', oldAgentsMessage(feature, node.endpoint.name));
+  };
+
 /** Asks the agent of this node. */
 export const callAgent = <Name extends CallName>(
   node: NodeConnection,
   name: Name,
   input: Input<Name>,
   signal?: AbortSignal,
-): Promise<Result<Name>> => sendOnce(node, name, input, () => sendCall(node, name, input, signal));
+): Promise<Result<Name>> =>
+  sendOnce(node, name, input, () =>
+    sendCall(node, name, input, signal).catch(explainRefusal(node, needOf(name, input))),
+  );
 
 async function sendCall<Name extends CallName>(
   node: NodeConnection,
@@ -151,7 +164,7 @@ export const decodeTo = (write: (chunk: Buffer) => void) => onOutput((text) => w
 export interface StreamOptions {
   /** Cancels the stream. */
   readonly signal: AbortSignal;
-  /** For `deployArchive` and `restoreDatabase`. */
+  /** The bytes that follow the request, such as a folder or a dump. */
   readonly archive?: Readable;
   readonly onEvent?: (event: Progress) => void;
   /** The name of this computer, for a stream that may make a release. */
@@ -176,7 +189,9 @@ export async function runStream<Name extends StreamName>(
       : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
   try {
     const send = () =>
-      runProgram(node, STREAM_COMMAND, STREAMS[name].result, { ...options, ...stdin, timeoutMs: Infinity });
+      runProgram(node, STREAM_COMMAND, STREAMS[name].result, { ...options, ...stdin, timeoutMs: Infinity }).catch(
+        explainRefusal(node, needOf(name, input)),
+      );
     return (await sendOnce(node, name, input, send)) as Result<Name>;
   } finally {
     archive?.destroy();

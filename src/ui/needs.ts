@@ -60,18 +60,30 @@ const inState =
 
 const hasOffNode = inState(({ cluster }) => cluster.nodes.some(({ state }) => state === 'off'));
 
+const needsToken: Condition = ({ reservedIp }) =>
+  reservedIp?.movesByItself !== true || reservedIp.tokenProblem !== undefined;
+
+const hasOpenPorts: Condition = ({ software, exposure }) =>
+  software.publicPorts.every((port) => exposure?.publicPorts?.includes(port) === true);
+
 const NEEDS: Readonly<Record<string, Need>> = {
   ...Object.fromEntries(FIXED_NEEDS.map(([name, isMet]): [string, Need] => [name, ({ cluster }) => isMet(cluster)])),
   database: ({ cluster }) => cluster.database !== undefined,
   appRedis: ({ cluster }) => (cluster.redis ?? []).length > 0,
   backups: ({ cluster }) => cluster.backups !== undefined,
+  // A cluster that can't be read may have backups, whose passphrase is needed then.
+  passphrase: inState(({ cluster }) => cluster.backups !== undefined || cluster.state === 'noQuorum'),
   backupsWithoutApps: ({ cluster }) => cluster.backups !== undefined && cluster.backups.includesApps !== true,
   pause: inState(({ apps }) => apps === undefined || apps.apps.some(({ isPaused }) => isPaused)),
-  webhook: ({ cluster }) => cluster.alerts !== undefined,
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
+  // A cluster on this computer has no authority, but Enable HTTPS shows the address that it serves.
+  httpsAddress: ({ cluster }) => hasAbility(cluster, 'https'),
+  reservedIpToken: ({ cluster }) => canUse(cluster, 'reservedIpMover') && needsToken(cluster),
+  // For Deis V1 it is a step of the guide, which is always offered.
+  closedPorts: ({ cluster }) => hasAccount(cluster) && (hasAbility(cluster, 'installation') || !hasOpenPorts(cluster)),
   resize: ({ cluster }) => canResize(cluster),
   jobs: inState(({ apps }) => apps === undefined || apps.apps.some(({ jobs }) => jobs !== undefined)),
   apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),

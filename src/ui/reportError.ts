@@ -18,7 +18,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   resumeSetup: { title: 'Resume Setup', command: 'deis.cluster.resume' },
   replaceNode: { title: 'Replace Node', command: 'deis.node.replace' },
   destroyCluster: { title: 'Destroy Cluster', command: 'deis.cluster.destroy' },
-  showLog: { title: 'Show Log', command: 'deis.log.show' },
+  showLog: { title: 'Show Extension Log', command: 'deis.log.show' },
   openSettings: { title: 'Open Settings', command: 'workbench.action.openSettings' },
   powerOnNode: { title: 'Power on node', command: 'deis.node.powerOn' },
   refresh: { title: 'Refresh', command: 'deis.refresh' },
@@ -64,7 +64,7 @@ async function offerToStop(target: Target | undefined): Promise<void> {
 }
 
 /**
- * Shows an error with its remedy, further remedies (`others`) and Show Log, as far as there is room. Commands don't await it: a
+ * Shows an error with its remedy, further remedies (`others`) and Show Extension Log, as far as there is room. Commands don't await it: a
  * notification may stay open for hours.
  */
 export async function reportError(

@@ -207,7 +207,7 @@ describe('The commands for backups and sizes', () => {
     for (const [backups, expected] of [
       [undefined, /No backup has these secrets of shop: APP_KEY, SECRET_KEY_BASE\..*Run Command in App/],
       [{ lastAt: 3, includesApps: false }, /No backup has these secrets of shop/],
-      [{ lastAt: 1, includesApps: true }, /may lack these secrets of shop: APP_KEY.*Back Up Databases Now/],
+      [{ lastAt: 1, includesApps: true }, /may lack these secrets of shop: APP_KEY.*Back Up Now/],
       [{ lastAt: 3, includesApps: true }, /^(?!.*secrets).*to confirm/s],
     ] as const) {
       Object.assign(cluster, { backups });

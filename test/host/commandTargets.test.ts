@@ -157,7 +157,7 @@ describe('The cluster that a command acts on', () => {
       return Promise.reject(new ClusterError('The region is not available.', { code: 'preflightFailed' }));
     });
 
-    assert.deepEqual(boxes.shown[0]?.buttons, ['Show Log']);
+    assert.deepEqual(boxes.shown[0]?.buttons, ['Show Extension Log']);
   });
 
   it('a cancelled setup offers to resume it, but not while its cluster is being destroyed', async () => {

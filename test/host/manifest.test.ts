@@ -35,14 +35,15 @@ describe('package.json', () => {
     const registered = new Set(await vscode.commands.getCommands(true));
 
     for (const [id, title] of Object.entries(REQUIRED_TITLES)) {
-      assert.equal(commands.find(({ command }) => command === id)?.title, title);
+      const found = commands.find(({ command }) => command === id);
+      assert.deepEqual([found?.category, found?.title], ['Deis', title]);
     }
     assert.deepEqual(
       commands.filter(({ command }) => !registered.has(command)),
       [],
     );
     for (const { command, category } of commands) {
-      assert.equal(category, command.startsWith('deis.practice.') ? 'Practice' : 'Deis');
+      assert.match(category, command.startsWith('deis.practice.') ? /^Practice$/ : /^Deis( App| Backups| Database)?$/);
     }
   });
 

@@ -41,6 +41,6 @@ describe('The notification of an error', () => {
     assert.deepEqual(await buttonsFor(rejected), ['Set DigitalOcean Token', 'Resume Setup']);
     const late = new ClusterError('deis-1 did not answer.', { code: 'timedOut', remedy: 'resumeSetup' });
     assert.deepEqual(await buttonsFor(late), ['Resume Setup', 'Destroy Cluster']);
-    assert.deepEqual(await buttonsFor(new TypeError('x is undefined')), ['Show Log', 'Resume Setup']);
+    assert.deepEqual(await buttonsFor(new TypeError('x is undefined')), ['Show Extension Log', 'Resume Setup']);
   });
 });

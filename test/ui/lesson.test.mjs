@@ -125,7 +125,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     const toast = await ui.notification(page, /hello v2 is running at/);
     [, address] = /running at (http:\S+)/.exec(await toast.innerText());
     await guideHasTicked(page, 'deploy');
-    await command(page, 'Deis: Scale App');
+    await command(page, 'Deis App: Scale App');
     await type(page, 'Scale hello', '4');
     await ui.notification(page, 'Scaled hello to cmd=4');
     await saveApp(page, 'deploy', 'hello');

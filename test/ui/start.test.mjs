@@ -124,7 +124,7 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
     await screen.filter({ hasText: 'shell-42' }).waitFor();
     await ui.runCommand(page, 'Terminal: Kill All Terminals');
 
-    await ui.runCommand(page, 'Deis: Show Log');
+    await ui.runCommand(page, 'Deis: Show Extension Log');
     await page
       .locator('.part.panel .view-line')
       .filter({ hasText: /token\sstored/ })

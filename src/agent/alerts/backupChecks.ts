@@ -24,7 +24,7 @@ function checkLastBackup(status: BackupStatus, maintainedAt = 0): Check {
   const state = findBackupTrouble(status, Date.now());
   const problem = state && {
     cause: state === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
-    advice: 'Run Back Up Databases Now to try again and see the cause.',
+    advice: 'Run Back Up Now to try again and see the cause.',
   };
   const mayBeInterrupted = Math.abs(Date.now() - maintainedAt) < BACKUP_RETRY_MS;
   // A cluster that has been off catches up by itself.
@@ -40,7 +40,7 @@ function checkExpiry({ expiryProblem }: BackupStatus): Check {
 /** A test that was skipped or has not run says nothing about an earlier problem. */
 function checkTest({ app, restoreTest }: DatabaseBackups): Check[] {
   const { outcome = 'skipped' } = restoreTest ?? {};
-  const advice = `${SEE_TOOLTIP} Correct it, then run Back Up Databases Now and Test Restore Now.`;
+  const advice = `${SEE_TOOLTIP} Correct it, then choose Back Up Now and Test Restore Now on that row.`;
   const backup = `The newest backup of ${plainName(app)}`;
   const failed = { cause: `${backup} could not be restored in a test.`, advice };
   const gaps = { cause: `${backup} was restored in a test with all rows, but without some other objects.`, advice };

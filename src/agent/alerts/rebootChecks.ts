@@ -23,7 +23,7 @@ function checkDueReboots({ view, peers }: Agent): Check {
     window === undefined
       ? {
           cause: `${cause} for a week.`,
-          advice: 'Run Update Nodes, or let the cluster reboot by itself with Schedule Reboots.',
+          advice: 'Run Update Nodes, or let the cluster reboot by itself with Schedule Reboots on its Nodes row.',
         }
       : {
           cause: `${cause} through two weekly windows.`,

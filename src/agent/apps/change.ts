@@ -69,7 +69,7 @@ const lockLost = (app: string): AgentError =>
 export function describeBusy(agent: Agent, { name, change }: AppRecord): string {
   const busy = `Another change to ${name} is in progress (${change?.job ?? 'deploy'}).`;
   if (change?.container === undefined) return `${busy} Try again when it has finished.`;
-  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run Stop Release Command in the editor, or ${describeKill(agent, change)}.`;
+  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run Stop Release Command on the app's Releases row in the editor, or ${describeKill(agent, change)}.`;
 }
 
 async function lock(

@@ -180,7 +180,7 @@ export async function runReleaseCommand(
   stream.send({ event: 'step', step: 'releaseCommand', text: `Running the ${title}` });
   stream.send({
     event: 'output',
-    text: `The ${title} runs to completion, even if you cancel or lose the connection. To end it, run Stop Release Command.`,
+    text: `The ${title} runs to completion, even if you cancel or lose the connection. To end it, run Stop Release Command on the app's Releases row.`,
   });
   const linked = await withLogins(app);
   if (linked !== app)

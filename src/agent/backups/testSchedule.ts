@@ -140,8 +140,7 @@ export async function testRestore({ address, view }: Agent, stream: Stream): Pro
   const testAll = async (): Promise<Result<'testRestore'>> => {
     const settings = await readSettings();
     const saved = settings.databases?.filter(({ lastAt }) => lastAt !== undefined) ?? [];
-    if (saved.length === 0)
-      throw new AgentError('notFound', 'There is no backup to test yet. Run Back Up Databases Now first.');
+    if (saved.length === 0) throw new AgentError('notFound', 'There is no backup to test yet. Run Back Up Now first.');
     return await testEach(address, { settings, signal: stream.signal, report }, saved);
   };
   return await oneAtATime.run(testAll, stream.signal).finally(() => view.refresh());

@@ -27,7 +27,7 @@ function findOperatorKey(git: GitRecord | undefined, fingerprint: string): GitRe
     'invalidInput',
     key === undefined
       ? 'Your key was removed from the cluster. Run Add Git Key in VS Code to add it again.'
-      : `This key can only push, and may not operate apps. To allow that, right-click it under the cluster's Security row in VS Code, and choose Change Right of Git Key.`,
+      : `This key can only push, and may not operate apps. To allow that, right-click it under the cluster's Security row in VS Code, and choose Change Git Key Permission.`,
   );
 }
 

@@ -84,7 +84,7 @@ export const findWithoutRoom = ({ databases = [], outgrowing = [] }: BackupStatu
 export const warnOfRoom = (databases: readonly string[]) => ({
   cause: `The disks are running out of room to restore the database of ${joinNames(databases)}, because a restore and its test need a second copy.`,
   advice:
-    'Delete data, or get larger disks: run Resize Nodes, then Add Node and Remove Node for each old node. Afterwards run Test Restore Now.',
+    'Delete data, or get larger disks: run Resize Nodes, then Add Node and Remove Node for each old node. Afterwards choose Test Restore Now on the Backups row.',
 });
 
 export const describeShrinkage = (database: string, { percent, completeAt }: Shrinkage) => ({

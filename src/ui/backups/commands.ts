@@ -123,7 +123,7 @@ const includeApps = clusterCommand(
 const stop = clusterCommand({ ...CLUSTERS, confirms: 'Stopping the backups' }, async ({ core, cluster }, call) => {
   const { id, name } = cluster;
   const detail =
-    'The cluster forgets where its backups are, and their key. The existing backups stay in the bucket, and no longer expire.';
+    'The cluster forgets where its backups are, and their key. The existing backups stay in the bucket, and no longer expire. Make sure that you have saved their passphrase, which Copy Backup Passphrase gives you until then.';
   if (
     call.by === 'user' &&
     !(await confirm(`Stop the backups of ${name}?`, detail + (await describeFolderKeys(core, cluster)), 'Stop Backups'))

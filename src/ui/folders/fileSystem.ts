@@ -54,7 +54,9 @@ export class FolderFileSystem implements vscode.FileSystemProvider {
     const write = (chunk: Buffer): void => {
       chunks.push(chunk);
       if ((bytes += chunk.length) > MAX_BYTES)
-        throw new Error(`The file is larger than ${formatSize(MAX_BYTES)}. Run Copy from Shared Folder instead.`);
+        throw new Error(
+          `The file is larger than ${formatSize(MAX_BYTES)}. Right-click it, and choose Copy from Shared Folder instead.`,
+        );
     };
     await this.#use(uri, (folders, file, signal) => folders.read(uri.authority, { ...file, write }, signal));
     return Buffer.concat(chunks);

@@ -81,7 +81,7 @@ export const PRODUCTION_WORDS: { readonly [Line in ProductionLine]: Words<Line> 
     outcomes: {
       done: ['on'],
       off: ['off', ['deis.database.setUpBackups', 'Set Up Backups']],
-      failing: ['failing', ['deis.database.backUpNow', 'Back Up Databases Now']],
+      failing: ['failing', ['deis.database.backUpNow', 'Back Up Now']],
       testFailed: ['restore test failed', ['deis.database.testRestore', 'Test Restore Now']],
       noRoom: [
         'little room for a restore',

@@ -6,6 +6,7 @@ import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPublic } from '../../core/model/providers';
 import { describeCertificate } from '../https/describeCertificate';
+import { menuSuffix } from '../needs';
 import { appTarget } from '../target';
 import { READING } from '../words';
 import { PROBLEM_ICON } from '../rows/icons';
@@ -37,7 +38,7 @@ export function domainsRow(
     label: 'Domains',
     description: details === undefined ? READING : troubled === 0 ? number : `${number} · ${troubled} with a problem`,
     icon: new vscode.ThemeIcon('globe'),
-    context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}`,
+    context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app }),
     tooltip: isPrivate
       ? off.long

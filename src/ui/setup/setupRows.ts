@@ -64,6 +64,6 @@ function stepRow(cluster: ClusterSnapshot, step: StepSnapshot, note: StepProgres
     tooltip: [step.title, word, detail].filter(Boolean).join('\n'),
     screenReaderText: word === '' ? 'not started' : word,
     target: new Target(cluster.id),
-    ...(step.state === 'failed' ? { command: { command: 'deis.log.show', title: 'Show Log' } } : {}),
+    ...(step.state === 'failed' ? { command: { command: 'deis.log.show', title: 'Show Extension Log' } } : {}),
   });
 }

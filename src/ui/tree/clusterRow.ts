@@ -184,7 +184,7 @@ function problemAction(cluster: ClusterSnapshot): { hint: string; command: vscod
         hint: 'Click to repair the cluster.',
         command: { command: 'deis.cluster.repair', title: 'Repair Cluster', ...onCluster },
       }
-    : { hint: 'Click to show the log.', command: { command: 'deis.log.show', title: 'Show Log' } };
+    : { hint: 'Click to show the log.', command: { command: 'deis.log.show', title: 'Show Extension Log' } };
 }
 
 /** The error of the failed step. */

@@ -40,7 +40,8 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
     },
     isRebootDue && {
       word: 'reboot due',
-      sentence: 'An update needs a reboot. Run Update Nodes, or leave it to the window of Schedule Reboots.',
+      sentence:
+        'An update needs a reboot. Run Update Nodes, or leave it to the window of Schedule Reboots on the Nodes row.',
       needsUpdate: true,
     },
     isAgentOld && {

@@ -24,6 +24,8 @@ const RULES_OF_VS_CODE = [
   'label-content-name-mismatch',
 ];
 
+const COMMANDS = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8')).contributes.commands;
+
 export class UserWindow {
   #made = new Map();
   /** The name of the open folder, and of its app. */
@@ -135,7 +137,8 @@ export class UserWindow {
   }
 
   run(command) {
-    return ui.runWithoutNotifications(this.page, `Deis: ${command}`);
+    const { category } = COMMANDS.find(({ title }) => title === command);
+    return ui.runWithoutNotifications(this.page, `${category}: ${command}`);
   }
 
   /** Gives the type of the input box. */

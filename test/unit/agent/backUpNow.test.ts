@@ -6,7 +6,7 @@ import { backUpNow, backUpWhenDue } from '../../../src/agent/backups/schedule';
 import { storeSettings } from '../../../src/agent/backups/settings';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
-it('Back Up Databases Now does not wait for an hourly backup whose bucket has gone', async (test) => {
+it('Back Up Now does not wait for an hourly backup whose bucket has gone', async (test) => {
   const cluster = new FakeCluster(test);
   const bucket = {
     url: 'https://s3.test/bucket',

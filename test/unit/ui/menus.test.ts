@@ -103,7 +103,7 @@ describe('Context menus', () => {
     assert.equal(clusterMenu({ state: 'degraded', isRepairable: true })[0], 'Repair Cluster');
     assert.equal(clusterMenu(platform('stopped'))[0], 'Start Platform');
     assert.ok(!clusterMenu({ state: 'noQuorum' }).includes('Deploy App…'));
-    assert.deepEqual(clusterMenu({ state: 'creating' }), ['Show Log', 'Destroy Cluster']);
+    assert.deepEqual(clusterMenu({ state: 'creating' }), ['Show Extension Log', 'Destroy Cluster']);
   });
 
   it('the Platform row offers what its state allows', () => {
@@ -132,7 +132,7 @@ describe('Abilities', () => {
   it('package.json names only needs that are declared', () => {
     const named = [...JSON.stringify(menus).matchAll(/(?:deis\.lacks\.|\.no-)(\w+)/g)].map(([, name]) => name);
 
-    assert.ok(named.includes('https'));
+    assert.ok(named.includes('databases'));
     assert.deepEqual(
       named.filter((name) => !(`deis.lacks.${name}` in findLacks([]))),
       [],
@@ -169,6 +169,7 @@ describe('The palette', () => {
       'deis.hasClusters': all.length > 0,
       ...findLacks(all.map((changes) => ({ cluster: cluster(changes), apps: { apps: [] }, isCurrent }))),
     });
+  const HIDDEN = commands.filter(({ command }) => paletteRuleOf(command) === 'false');
   const FOR_TROUBLE = ['Resume Setup', 'Recover Quorum', 'Power on node', 'Replace Node'];
   const OF_THE_GUIDE = [
     'Create Cheap Cluster',
@@ -193,46 +194,61 @@ describe('The palette', () => {
     assert.ok(!palette([]).includes('Destroy Cluster'));
   });
 
-  it('leaves out the commands that make sense only on a row or in a panel, and each of them is offered there', () => {
-    const hidden = commands.filter(({ command }) => paletteRuleOf(command) === 'false');
-    const rows = [
-      nodeContext(cluster({ provider: 'digitalocean' }), node('ready')),
-      'unit.up',
-      'unit.down',
+  it('leaves out the rare commands, and each of them is offered on a row or in a panel', () => {
+    const onRows = [
+      ...CONTEXTS,
       'database.connected',
-      'alerts.on',
       'appDomains.httpsFailed',
+      'reservedIp.badToken',
       'productionLine.open',
       'productionLine.dismissed',
-    ];
-    const onRows = rows.flatMap((row) => menuOf(row));
+    ].flatMap((row) => menuOf(row));
 
-    assert.deepEqual(hidden.map(({ command }) => command.replace('deis.', '')).sort(), [
-      'alerts.sendTest',
-      'dashboard.export',
-      'database.disconnect',
-      'database.listKeptData',
-      'database.setUrlScheme',
-      'https.showCertificates',
-      'node.copyAddress',
-      'node.copyId',
-      'node.copySshCommand',
-      'node.openInControlPanel',
-      'planDeploy',
-      'production.bringBack',
-      'production.dismiss',
-      'unit.openTerminal',
-      'unit.restart',
-      'unit.showFile',
-      'unit.showJournal',
-      'unit.start',
-      'unit.stop',
-    ]);
     // The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.
-    assert.deepEqual(hidden.flatMap(({ title, command }) => (onRows.includes(title) ? [] : command)).sort(), [
+    assert.deepEqual(HIDDEN.flatMap(({ title, command }) => (onRows.includes(title) ? [] : command)).sort(), [
       'deis.dashboard.export',
       'deis.planDeploy',
     ]);
+  });
+
+  it('no message tells the user to run a command that the palette never has, without naming its row', () => {
+    // The commands of units are told of in the rows of units.
+    const titles = HIDDEN.flatMap(({ command, title }) =>
+      command.startsWith('deis.unit.') ? [] : title.replace('…', ''),
+    );
+    const advice = new RegExp(`(?<!Click to )\\b[Rr]un (${titles.join('|')})\\b(?![^.]* row\\b)`, 'g');
+    const found = readdirSync('src', { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts'))
+      .flatMap((file) => [...readFileSync(`src/${file}`, 'utf8').matchAll(advice)].map(([text]) => `${file}: ${text}`));
+
+    assert.deepEqual(found, []);
+  });
+
+  it('stays short after the tutorial', () => {
+    const after = (changes: Changes): string[] => {
+      const known = cluster({ software: SWARM, database: {} as never, ...changes });
+      return paletteOf({
+        'deis.hasClusters': true,
+        'deis.hasDeployed': true,
+        'deis.hasToken': known.provider === 'digitalocean',
+        workspaceFolderCount: 1,
+        ...findLacks([{ cluster: known, apps: { apps: [{ id: 'guestbook' } as never] }, isCurrent: true }]),
+      });
+    };
+    const local = after(LOCAL);
+    const production = after({
+      provider: 'digitalocean',
+      backups: { includesApps: true } as never,
+      alerts: {} as never,
+      reservedIp: { movesByItself: true } as never,
+      exposure: { publicPorts: SWARM.publicPorts } as never,
+    });
+    assert.ok(local.length <= 45, local.join(', '));
+    assert.ok(production.length <= 52, production.join(', '));
+    assert.ok(local.includes('Enable HTTPS…'));
+    assert.ok(!local.includes('Copy Backup Passphrase'));
+    assert.ok(production.includes('Copy Backup Passphrase'));
+    assert.ok(after({ state: 'noQuorum' }).includes('Copy Backup Passphrase'));
   });
 
   it('has remedies only if a cluster needs them, or if the state is not current', () => {

@@ -16,14 +16,15 @@ export const { commands, submenus, menus } = v.parse(
   JSON.parse(readFileSync('package.json', 'utf8')),
 ).contributes;
 
-type Keys = Readonly<Record<string, string | boolean>>;
+type Keys = Readonly<Record<string, string | boolean | number>>;
 
-const TERM = /([\w.]+)(?: =~ \/((?:\\.|[^/])+)\/| (==|!=) ([\w.-]+))?/g;
+const TERM = /([\w.]+)(?: =~ \/((?:\\.|[^/])+)\/| (==|!=|>) ([\w.-]+))?/g;
 
 /** Evaluates a `when` clause: each term first, then the operators, which are those of JavaScript. */
 export function holds(when: string | undefined, keys: Keys): boolean {
   const terms = (when ?? '').replace(TERM, (_, key: string, pattern?: string, operator?: string, value?: string) => {
     if (pattern !== undefined) return String(new RegExp(pattern).test(String(keys[key] ?? '')));
+    if (operator === '>') return String(Number(keys[key] ?? 0) > Number(value));
     return String(operator === undefined ? Boolean(keys[key]) : (keys[key] === value) === (operator === '=='));
   });
   if (!results.has(terms)) results.set(terms, runInNewContext(terms) === true);

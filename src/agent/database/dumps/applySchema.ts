@@ -61,7 +61,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     /^unsafe use of new value/,
     'The files share one transaction. Add the value in a file of its own, and apply that in a deploy before the others.',
   ],
-  [/^permission denied to create extension "vector"/, 'Run Turn On pgvector first.'],
+  [/^permission denied to create extension "vector"/, "First run Turn On pgvector on the database's row."],
   [/^permission denied to create extension/, 'That extension needs a superuser, which the app is not.'],
 ];
 

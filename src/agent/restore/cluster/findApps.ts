@@ -137,7 +137,7 @@ function listNotes(state: State, app: SavedApp, kept: readonly string[], own: re
     owner !== undefined &&
       `${name} does not get its internal name ${settings.internalName}, because ${owner} has it here. Choose one in App Settings.`,
     folder?.storage === 'local' &&
-      `The files of ${name} in ${folder.path} were in a volume on a computer, and are not in the backup. Move them with Copy from Shared Folder and Copy to Shared Folder before you destroy the old cluster.`,
+      `The files of ${name} in ${folder.path} were in a volume on a computer, and are not in the backup. Move them with Copy from Shared Folder and Copy to Shared Folder on the app's Shared folder row, before you destroy the old cluster.`,
     folder !== undefined &&
       folder.storage !== 'local' &&
       `The shared folder of ${name} stays in ${folder.storage === 'backups' ? 'the bucket of the backups' : folder.storage.url}. Its files are not copied, so keep that bucket.`,

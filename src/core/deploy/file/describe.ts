@@ -85,11 +85,11 @@ export function describeLeft(app: string, difference: Difference, strandsData: b
   if (kind === 'public')
     return `${app} stays private. To give it an address, write "public": true into ${APP_FILE} and deploy from the window, or run App Settings.`;
   if (kind === 'uploads' && text !== undefined)
-    return `${app} keeps its shared folder at ${live}, although ${APP_FILE} now names ${text}. To move it, run Remove Shared Folder and then Add Shared Folder.`;
+    return `${app} keeps its shared folder at ${live}, although ${APP_FILE} now names ${text}. To move it, choose Remove Shared Folder on its Shared folder row, and then run Add Shared Folder.`;
   const things: Partial<Record<FieldKind, readonly [thing: string, command: string]>> = {
     database: [`the ${databaseNamed(name)}`, 'Destroy Database'],
     redis: ['the Redis', 'Destroy Redis'],
-    uploads: ['the shared folder', 'Remove Shared Folder'],
+    uploads: ['the shared folder', 'Remove Shared Folder on its Shared folder row'],
     buildValue: [`the build value ${name}`, 'App Settings'],
   };
   const [thing, command] = things[kind] ?? [name, 'Set App Configuration'];

@@ -72,7 +72,7 @@ describe('the expiry of backups', () => {
     const { copy, timesOf, expire, expireAsBefore } = await openBucket('mixed');
     // Only old agents expire the backups of `old`.
     const addToBoth = (times: number[]) => Promise.all([copy('old', times), copy('mixed', times)]);
-    // The last ones are from Back Up Databases Now, several in an hour.
+    // The last ones are from Back Up Now, several in an hour.
     await addToBoth([...timesBefore(MONDAY, 12, HOUR / 6), ...timesBefore(MONDAY - 2 * HOUR, 40, HOUR)]);
     await addToBoth(timesBefore(MONDAY - 2 * DAY, 32, DAY));
     await expireAsBefore('old');

@@ -113,7 +113,7 @@ export const destroyedApp = {
     const tab = await window.openTab((await openGuestbook(window)).address);
     const entries = await readEntries(tab);
     const bucket = await ensureBackups(window);
-    await window.run('Back Up Databases Now');
+    await window.run('Back Up Now');
     await window.notified(/are backed up/);
     for (const command of ['Destroy App', 'Destroy Database']) {
       await window.run(command);

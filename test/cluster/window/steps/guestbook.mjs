@@ -94,7 +94,7 @@ export const psql = {
     await ui.typeInTerminal(page, '\\connect postgres\n');
     await window.terminalSays('Previous connection kept');
 
-    await window.run('Connect This Computer to Database');
+    await window.chooseInRow(DATABASE_ROW, 'Connect This Computer to Database');
     await window.notified(/The database of guestbook is at 127\.0\.0\.1:\d+/);
     await window.rowSays(DATABASE_ROW, /port \d+/);
   },

@@ -59,7 +59,7 @@ export const sharedFolder = {
     assert.equal(await visit(`${address}/media/hello.txt`), `200 ${text}`);
 
     const out = fs.mkdtempSync(window.file('out-'));
-    await window.run('Copy from Shared Folder…');
+    await window.chooseInRow(FOLDER_ROW, 'Copy from Shared Folder…');
     await ui.chooseFile(page, 'Copy from the Shared Folder of shop', out);
     await window.notified(/Copied/);
     const copy = fs.readdirSync(out, { recursive: true }).find((name) => name.endsWith('hello.txt'));

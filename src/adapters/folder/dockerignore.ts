@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
+import { describeDamage } from '../../core/parse/text';
 import { compilePattern, type IgnorePattern } from './ignorePattern';
 
 const MAX_PATTERN_LENGTH = 1000;
@@ -23,7 +24,7 @@ export interface Verdict {
  * @throws ClusterError invalidInput
  */
 export function parseDockerignore(text: string, fileName: string, separator: string = path.sep): Verdict {
-  const lines = text.replace(/^\uFEFF/, '').split(text.includes('\n') ? '\n' : '\r');
+  const lines = text.split(text.includes('\n') ? '\n' : '\r');
   const rules = lines.flatMap((line, index) => {
     try {
       return line.startsWith('#') || line.trim() === '' ? [] : [parseRule(line.trim().replaceAll(separator, '/'))];
@@ -55,6 +56,8 @@ export function parseDockerignore(text: string, fileName: string, separator: str
 }
 
 function parseRule(line: string): Rule {
+  const damage = describeDamage(line);
+  if (damage !== undefined) throw new SyntaxError(`it ${damage}`);
   if (line.length > MAX_PATTERN_LENGTH) {
     throw new SyntaxError(`it has ${line.length} characters, at most ${MAX_PATTERN_LENGTH} allowed`);
   }

@@ -2,7 +2,7 @@ import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/
 import path from 'node:path';
 import { APP_FILE } from '../../core/model/appFile';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';
 import { createArchive, type ArchiveEntry } from './archive';
 import { findDatabases } from './databases';
@@ -19,14 +19,14 @@ const PROCFILE = 'Procfile';
 interface TextFile {
   /** As the folder spells it. */
   readonly name: string;
-  readonly content: Buffer;
+  readonly text: string;
 }
 
 /** Like Docker, it takes `dockerfile` for a missing `Dockerfile`. Undefined if the folder has no such file. */
 async function readTextFile(folder: string, wanted: string, maxMb = 1): Promise<TextFile | undefined> {
   for (const name of wanted === DOCKERFILE ? await listDockerfiles(folder) : [wanted]) {
     const content = await read(folder, name, maxMb);
-    if (content !== undefined) return { name, content: withoutUtf16(content) };
+    if (content !== undefined) return { name, text: decodeText(content) };
   }
   return undefined;
 }
@@ -69,9 +69,6 @@ async function read(folder: string, name: string, maxMb: number): Promise<Buffer
   }
 }
 
-/** Only UTF-16 has zero bytes. Other files stay as they are, also if they are not UTF-8. */
-const withoutUtf16 = (content: Buffer): Buffer => (content.includes(0) ? Buffer.from(decodeText(content)) : content);
-
 const DOCKERIGNORE = '.dockerignore';
 /** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
 const MAX_ENTRIES = 200_000;
@@ -102,7 +99,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
 export const folderReader = createReader();
 
 async function readText(folder: string, name: string, maxMb?: number): Promise<string | undefined> {
-  return (await readTextFile(folder, name, maxMb))?.content.toString();
+  return (await readTextFile(folder, name, maxMb))?.text;
 }
 
 async function convertLineEnds(folder: string, name: string): Promise<void> {
@@ -132,7 +129,7 @@ async function readIgnoreFile(
 ): Promise<{ file: TextFile | undefined; rules: Verdict }> {
   const file =
     (await readTextFile(folder, `${dockerfile}${DOCKERIGNORE}`)) ?? (await readTextFile(folder, DOCKERIGNORE));
-  return { file, rules: parseDockerignore(file?.content.toString() ?? '', file?.name ?? DOCKERIGNORE) };
+  return { file, rules: parseDockerignore(file?.text ?? '', file?.name ?? DOCKERIGNORE) };
 }
 
 async function pack(folder: string, wanted: string, signal: AbortSignal): Promise<PackedFolder> {
@@ -154,8 +151,8 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
     if (procfile !== undefined && isSent(rules, procfile.name)) entries.push({ ...entryOf(procfile), name: PROCFILE });
   }
 
-  function entryOf({ name, content }: TextFile): ArchiveEntry {
-    return { name, type: 'file', file: path.join(folder, name), content };
+  function entryOf({ name, text }: TextFile): ArchiveEntry {
+    return { name, type: 'file', file: path.join(folder, name), content: Buffer.from(text) };
   }
 
   async function add(parent: string, parentVerdict: Verdict): Promise<void> {

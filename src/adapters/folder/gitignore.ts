@@ -42,7 +42,6 @@ function translateSegment(segment: string): string {
 /** `base` is the file's folder with its last slash, or empty. */
 function parseGitignore(text: string, base: string): Rule[] {
   return text
-    .replace(/^\uFEFF/, '')
     .split(/\r\n?|\n/)
     .filter((line) => !line.startsWith('#') && line.length <= MAX_LINE)
     .flatMap((line) => {

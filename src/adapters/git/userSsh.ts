@@ -6,7 +6,7 @@ import path from 'node:path';
 import { generateHostKey } from '../../core/ssh/keys/firstLogin';
 import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import type { OwnKey, UserSsh } from '../../core/ports/programs';
 import { HostSettings } from '../ssh/config/hostSettings';
 import { readConfig } from '../ssh/config/readConfig';

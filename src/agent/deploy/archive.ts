@@ -1,7 +1,7 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { formatSize } from '../../core/model/format';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';

@@ -40,7 +40,7 @@ export function adviseOnSyntax(dockerfile: string): string | undefined {
 
 /** Takes out a `# syntax=` line for which BuildKit would download what it has built in. Instructions keep their line numbers. */
 export function withoutSyntaxDownload(dockerfile: string): string {
-  const lines = dockerfile.replace(/^\uFEFF/, '').split('\n');
+  const lines = dockerfile.split('\n');
   if (parseDockerfile(dockerfile).some(isNewer)) return lines.join('\n');
   const end = lines.findIndex((line) => !DIRECTIVE.test(line));
   const directives = lines.splice(0, end < 0 ? lines.length : end);

@@ -1,4 +1,5 @@
 import { readProcfileLines } from '../../core/parse/procfile';
+import { describeDamage } from '../../core/parse/text';
 import { AgentError } from '../errors';
 import { commandProblem, LIMITS, processTypeProblem } from '../../protocol/rules';
 
@@ -10,6 +11,8 @@ export function parseProcfile(text: string | undefined): Procfile | undefined {
   const commands = new Map<string, string>();
   for (const { number, type, command } of readProcfileLines(text)) {
     const refuse = (problem: string): Error => new AgentError('invalidInput', `Procfile, line ${number}: ${problem}`);
+    const damage = describeDamage(type + (command ?? ''));
+    if (damage !== undefined) throw refuse(`It ${damage}.`);
     if (command === undefined) throw refuse('Write TYPE: COMMAND, such as web: node server.js.');
     const problem = processTypeProblem(type) ?? commandProblem(command) ?? countProblem(commands, type);
     if (problem !== undefined) throw refuse(problem);

@@ -7,6 +7,7 @@ import { nameAppsAround } from '../../core/deploy/file/site';
 import { APP_FILE } from '../../core/model/appFile';
 import { plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
+import { decodeText } from '../../core/parse/text';
 import { runProgram } from '../system/program';
 import { fallBackTo } from '../system/unexpected';
 import { findBuild, type Commit } from './findBuild';
@@ -34,7 +35,8 @@ async function askGit({ repository }: Commit, ...words: string[]): Promise<strin
 
 async function readKeys(pushed: Commit, commit: string, file: string, { app, site }: Other) {
   const lines = await askGit(pushed, 'show', `${commit}:${file}`);
-  return lines && nameAppsAround(parseAppFile(lines.join('\n')), app, site).find(({ name }) => name === app);
+  const keys = lines && parseAppFile(decodeText(Buffer.from(lines.join('\n'))));
+  return keys && nameAppsAround(keys, app, site).find(({ name }) => name === app);
 }
 
 async function hasChanged(pushed: Commit, other: Other): Promise<boolean> {

@@ -2,7 +2,7 @@
 import { requireDomain } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/parse/envFile';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { addDomain, removeDomain } from '../apps/appCalls';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';

@@ -4,7 +4,7 @@ const MAX_TYPES = 100;
 
 /** The lines that are neither empty nor comments. One without a colon has no `command`. */
 export const readProcfileLines = (text: string): { number: number; type: string; command?: string }[] =>
-  text.split('\n').flatMap((line, index) => {
+  text.split(/\r\n?|\n/).flatMap((line, index) => {
     if (/^(#|$)/.test(line.trim())) return [];
     const [type, command] = splitCommand(line);
     return { number: index + 1, type, ...(line.includes(':') && { command }) };

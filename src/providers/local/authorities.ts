@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { nodeCode } from '../../adapters/net/dialer';
 import { invalidInput } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 
 const MAX_BYTES = 2 ** 20;
 

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
 import { ClusterError, messageOf } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 
 export const FILTERS = { 'Access to a Deis cluster': ['json'] };
 

@@ -5,7 +5,7 @@ import { parseConfigLines } from '../../core/parse/envFile';
 import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';

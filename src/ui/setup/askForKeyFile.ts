@@ -4,7 +4,7 @@ import path from 'node:path';
 import { ClusterError } from '../../core/model/errors';
 import type { OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
-import { decodeText } from '../../core/parse/lines';
+import { decodeText } from '../../core/parse/text';
 import { chooseKeyFile, showWarning } from '../dialogs';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 

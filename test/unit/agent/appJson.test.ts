@@ -10,9 +10,9 @@ const parseList = (...entries: unknown[]) =>
   parseAppJson(`{"cron": [\r\n${entries.map((entry) => JSON.stringify(entry)).join(',\r\n')}]}`);
 
 describe('app.json', () => {
-  it('may have comments, trailing commas, a byte-order mark and keys in any case', () => {
+  it('may have comments, trailing commas and keys in any case', () => {
     const text =
-      '\uFEFF{ // Jobs\n"Cron": [{"COMMAND": "npm run mail", "schedule": " @daily", "concurrency_policy": "forbid",},],}';
+      '{ // Jobs\n"Cron": [{"COMMAND": "npm run mail", "schedule": " @daily", "concurrency_policy": "forbid",},],}';
     assert.deepEqual(parseAppJson(text), { jobs: [JOB], warnings: [] });
   });
 

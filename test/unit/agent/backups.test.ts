@@ -48,7 +48,7 @@ DROP TABLE t;
     `SET client_encoding = '${encoding}';\r\nCREATE TABLE t (a text);\r\nCOPY t FROM stdin;\r\n${rows}\r\n\\.\r\n`;
   const asUnicode = (file: string): Buffer[] => {
     const little = Buffer.from(`\ufeff${file}`, 'utf16le');
-    return [little, Buffer.from(little).swap16(), little.subarray(2), Buffer.from(`\ufeff${file}`)];
+    return [little, Buffer.from(little).swap16(), Buffer.from(`\ufeff${file}`)];
   };
   async function findDamage(file: Buffer): Promise<string> {
     const adapter = new Adapter();
@@ -108,6 +108,7 @@ DROP TABLE t;
       ['\\connect a\n\\connect b\n', /several databases/],
       [Buffer.from('\ufeffPGDMP', 'utf16le'), /saved as text/],
       ['\ufeffPGDMP', /saved as text/],
+      [Buffer.from('SELECT 1;', 'utf16le'), /UTF-16 without a byte-order mark/],
       ['PGDMP\x01\x10\0\x04\x08\x03', /one part of a dump that is a folder/],
       ['1\tone\n\\.\n\n\n', /one part of a dump that is a folder/],
       ['--\n-- NOTE:\n--\n-- File paths need to be edited. Search for $$PATH$$ and\n', /one part of a dump/],

@@ -99,7 +99,7 @@ describe('Process types', () => {
   });
 
   it('are read from a Procfile written on Windows', () => {
-    const procfile = parseProcfile('\uFEFF# types\r\n\r\nweb:  serve --at :80 \r\n');
+    const procfile = parseProcfile('# types\r\n\r\nweb:  serve --at :80 \r\n');
     assert.deepEqual([...(procfile ?? [])], [['web', 'serve --at :80']]);
   });
 
@@ -135,7 +135,7 @@ describe('Releases', () => {
 describe("A Dockerfile's syntax line", () => {
   it('goes without moving an instruction or ending the other directives', () => {
     assert.equal(
-      withoutSyntaxDownload('\uFEFF# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM a'),
+      withoutSyntaxDownload('# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM a'),
       '# escape=`\r\n#\nFROM a',
     );
   });

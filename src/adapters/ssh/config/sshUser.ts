@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { hasCode, invalidInput } from '../../../core/model/errors';
-import { decodeText } from '../../../core/parse/lines';
+import { decodeText } from '../../../core/parse/text';
 import { nodeCode } from '../../net/dialer';
 
 /** The user of this computer, as ssh sees them. */

@@ -1,7 +1,7 @@
 /** Turns a dump, as people have them, into plain SQL. The content tells the format, not the file's name. */
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { encodingOf } from '../../../core/parse/lines';
+import { encodingOf } from '../../../core/parse/text';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';
@@ -33,7 +33,10 @@ const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
     /^PGDMP/,
     'The dump was saved as text, which has damaged it. Dump again with pg_dump --file=FILE instead of > FILE.',
   ],
-  [/\0/, "The file is not a dump. Choose a file in pg_dump's custom format, or plain or gzipped SQL."],
+  [
+    /\0/,
+    "The file is not a dump, or is in UTF-16 without a byte-order mark. Choose a file in pg_dump's custom format, or plain or gzipped SQL in UTF-8.",
+  ],
 ];
 
 export const badDump = (message: string): AgentError => new AgentError('invalidInput', message);

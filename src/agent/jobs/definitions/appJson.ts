@@ -66,8 +66,7 @@ function readList(text: string, warn: Warn): Node[] {
   return [];
 }
 
-export function parseAppJson(file: string): { jobs: JobDefinition[]; warnings: string[] } {
-  const text = file.replace(/^\uFEFF/, '');
+export function parseAppJson(text: string): { jobs: JobDefinition[]; warnings: string[] } {
   const warnings: string[] = [];
   const warn: Warn = ({ offset }, problem) => {
     if (warnings.length < MAX_WARNINGS)

@@ -1,3 +1,4 @@
+import { describeDamage } from '../../parse/text';
 import { DeployFailure, type DockerfileProblem } from '../../model/deployFailure';
 import { parseJson } from '../../parse/reply';
 
@@ -30,7 +31,7 @@ const SKIPPED = /^\s*(?:#|$)/;
 const DIRECTIVE = /^\s*#\s*(syntax|check|escape)\s*=\s*(.*)$/i;
 const QUOTED_OR_SPACE = /\\.|"(?:\\.|[^"\\])*"|'[^']*'|\s+/g;
 
-export const linesOf = (text: string): string[] => text.replace(/^\uFEFF/, '').split(/\r?\n/);
+export const linesOf = (text: string): string[] => text.split(/\r?\n/);
 
 /** The character that continues a line. Directives count only at the top of the file. */
 export function escapeOf(text: string): string {
@@ -155,6 +156,10 @@ export const baseImageOf = ({ name, rest }: Instruction): string | undefined =>
 export function findProblem(instructions: readonly Instruction[]): DockerfileProblem | undefined {
   const first = instructions.find(({ name }) => name !== 'ARG') ?? instructions[0];
   if (first === undefined) return { line: 1, message: 'it is empty' };
+  for (const { line, text, hereDocuments } of instructions) {
+    const damage = describeDamage([text, ...hereDocuments.flatMap(({ lines }) => lines)].join('\n'));
+    if (damage !== undefined) return { line, message: `it ${damage}` };
+  }
   if (first.name !== 'FROM') return { line: first.line, message: 'the first instruction must be FROM' };
   for (const { line, hereDocuments } of instructions) {
     const open = hereDocuments.find(({ lines }) => lines.length === 0);

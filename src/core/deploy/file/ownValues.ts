@@ -54,7 +54,7 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
   const { declared, live, secrets, draft } = receiver;
   async function read(file: string): Promise<Map<string, string>> {
     try {
-      return readValues(file, ((await folders.readText(top, file)) ?? '').replace(/^\uFEFF/, ''));
+      return readValues(file, (await folders.readText(top, file)) ?? '');
     } catch (error) {
       warn(`${messageOf(error)} So the values of ${file} are not used.`);
       return new Map();

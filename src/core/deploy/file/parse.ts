@@ -72,8 +72,7 @@ function explain({ path, message, issues }: v.BaseIssue<unknown>): Mistake {
 }
 
 /** @throws DeployFailure invalidInput, with its `fileLine` */
-export function parseAppFile(given: string): AppFile {
-  const text = given.replace(/^\uFEFF/, '');
+export function parseAppFile(text: string): AppFile {
   if (Buffer.byteLength(text) > FILE_LIMITS.bytes)
     throw invalidInput(
       `${APP_FILE} is larger than ${FILE_LIMITS.bytes} bytes. Set long values with Set App Configuration.`,

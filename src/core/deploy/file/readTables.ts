@@ -75,7 +75,7 @@ class SqlReader {
 
   async #describe(name: string): Promise<SqlFile | undefined> {
     const text = await this.project.folders.readText(this.project.top, name);
-    return text === undefined ? undefined : describeSql(name, text.replace(/^\uFEFF/, ''));
+    return text === undefined ? undefined : describeSql(name, text);
   }
 }
 

@@ -25,7 +25,7 @@ export interface SqlProject {
 
 /** For a file that may not run at all. Undefined: it is missing, too large or can't be read. */
 export const peek = async ({ folders, top }: SqlProject, file: string): Promise<string | undefined> =>
-  (await folders.readText(top, file).catch(() => undefined))?.replace(/^\uFEFF/, '');
+  await folders.readText(top, file).catch(() => undefined);
 
 /** With a slash at its end, or empty for the top. */
 const placeOf = (given = '.'): string => path.posix.join(given, '/').replace(/^\.\/$/, '');

@@ -41,7 +41,8 @@ export function findKeyBlock(text: string): KeyBlock | undefined {
 
 /** The error message for a text without a readable private key. */
 export function explainNoKey(text: string): string {
-  const start = text.replace(/^\ufeff/, '').trimStart();
+  const start = text.trimStart();
+  if (start.includes('\0')) return 'The file is not text in UTF-8. Choose a private key, or save this one as UTF-8.';
   if (start === '') return 'The file is empty. Choose a private key.';
   if (/^(?:ssh|ecdsa|sk)-\S+ AAAA/.test(start) || /^-{4,5} ?BEGIN [A-Z0-9 ]*PUBLIC KEY/.test(start)) {
     return 'This is a public key. Choose the private key: the file without .pub.';

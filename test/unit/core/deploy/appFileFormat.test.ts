@@ -7,10 +7,8 @@ import { escapeReferences, fillIn } from '../../../../src/core/deploy/file/refer
 const inApp = (keys: string): string => `{\n"apps": {\n"api": {},\n"site": {\n${keys}\n}}}`;
 
 describe('The format of deis.jsonc', () => {
-  it('takes comments, trailing commas, CRLF and a byte-order mark, and keeps the order of the apps', () => {
-    const { apps } = parseAppFile(
-      '\uFEFF// Mine\r\n{ "apps": { "site": { /* none */ }, "1": { "redis": true, }, }, }\r\n',
-    );
+  it('takes comments, trailing commas and CRLF, and keeps the order of the apps', () => {
+    const { apps } = parseAppFile('// Mine\r\n{ "apps": { "site": { /* none */ }, "1": { "redis": true, }, }, }\r\n');
     assert.deepEqual(apps, [{ key: 'site' }, { key: '1', redis: true }]);
   });
 

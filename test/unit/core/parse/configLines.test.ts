@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseConfigLines } from '../../../../src/core/parse/envFile';
-import { decodeText } from '../../../../src/core/parse/lines';
+import { decodeText } from '../../../../src/core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../../../src/protocol/rules';
 
 const parse = (text: string, encoding: BufferEncoding = 'utf8') =>

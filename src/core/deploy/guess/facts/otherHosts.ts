@@ -80,7 +80,7 @@ export async function readOtherHosts(project: Pick<Project, 'read'>) {
   const webCounts: { count: number; source: string }[] = [];
   const askedNames: string[] = [];
   for (const [source, format] of Object.entries(FORMATS)) {
-    const content = (await project.read(source)).replace(/^\uFEFF/, '');
+    const content = await project.read(source);
     const document = parseDocument(source, content);
     const { volumes = [], harmless } = format;
     const used = [...volumes];

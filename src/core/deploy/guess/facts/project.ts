@@ -19,8 +19,7 @@ export async function openProject(folders: FolderReader, folder: string): Promis
   const unreadable = new Set<string>();
   async function read(name: string): Promise<string> {
     try {
-      const text = await folders.readText(folder, name, LOCK_FILE.test(name) ? MAX_LOCK_MB : undefined);
-      return (text ?? '').replace(/^\uFEFF/, '');
+      return (await folders.readText(folder, name, LOCK_FILE.test(name) ? MAX_LOCK_MB : undefined)) ?? '';
     } catch {
       unreadable.add(name);
       return '';

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { generateHostKey } from '../../../../../src/core/ssh/keys/firstLogin';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import { decodeText } from '../../../../../src/core/parse/lines';
+import { decodeText } from '../../../../../src/core/parse/text';
 import {
   checkPrivateKey,
   convertPrivateKey,
@@ -67,7 +67,6 @@ describe('SSH key of the cluster', () => {
 
     for (const [how, file] of [
       ['UTF-16', utf16],
-      ['UTF-16 without its mark', utf16.subarray(2)],
       ['UTF-16, big endian', Buffer.from(utf16).swap16()],
       ['UTF-8 with a mark', Buffer.from(`\ufeff${pem}`)],
       ['with the ends of lines of Windows', Buffer.from(pem.replaceAll('\n', '\r\n'))],

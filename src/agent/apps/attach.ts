@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import type { OutputName } from '../../protocol';
-import { inspectContainer, removeContainer } from '../docker/containers';
+import { inspectContainer } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { sleep } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
@@ -45,39 +45,20 @@ export async function attach(id: string, { signal, stdin, read }: Attachment): P
   const stderr = new PassThrough();
   const ended = new AbortController();
   const end = (): void => ended.abort();
-  const client = new AbortController();
-  let removal: Promise<void> | undefined;
   const feed = (output: PassThrough) => async (chunk: Buffer) => {
-    if (removal === undefined && !output.write(chunk) && !ended.signal.aborted)
+    if (!output.write(chunk) && !ended.signal.aborted)
       await once(output, 'drain', { signal: ended.signal }).catch(reportIfUnexpected);
   };
-  // Docker ends the input when its client is killed. So the command is ended first, or it could commit half of the data.
-  const cutOff = async (reason: unknown): Promise<void> => {
-    end();
-    if (stdin !== undefined) await (removal ??= removeContainer(id).catch(reportIfUnexpected));
-    client.abort(reason);
-  };
-  const cancel = (): void => void cutOff(signal.reason);
-  async function* input(): AsyncGenerator<Buffer> {
-    try {
-      yield* stdin ?? [];
-    } catch (error) {
-      await cutOff(error);
-    }
-  }
   signal.throwIfAborted();
-  signal.addEventListener('abort', cancel);
+  signal.addEventListener('abort', end);
   awaitExit(id, ended.signal).then(end, reportIfUnexpected);
   const command = ['docker', 'start', '--attach', ...(stdin === undefined ? [] : ['--interactive']), id];
-  const options = { signal: client.signal, stdin: input(), onData: feed(stdout), onErrorData: feed(stderr) };
-  const running = runProgram(command, options).finally(async () => {
-    signal.removeEventListener('abort', cancel);
+  const options = { signal, stdin: stdin ?? [], onData: feed(stdout), onErrorData: feed(stderr) };
+  const running = runProgram(command, options).finally(() => {
+    signal.removeEventListener('abort', end);
     end();
     stdout.end();
     stderr.end();
-    // The removal also makes Docker's client exit, with a code that is not the command's.
-    await removal;
-    client.signal.throwIfAborted();
   });
   const [code] = await Promise.all([running, read(stdout, 'stdout'), read(stderr, 'stderr')]);
   return code;

@@ -23,6 +23,7 @@ import { hideInError, HidingQueue, printerOf } from './hideOutput';
 import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../system/unexpected';
 import { isStartFailure } from './secondTries';
+import { inFrames, withWholeInput } from './wholeInput';
 
 /** How long a release command waits for its reader at once, and in all. */
 const STALLED_MS = 5 * SECOND;
@@ -72,7 +73,7 @@ async function withContainer<T>(
   work: (id: string) => Promise<T>,
 ): Promise<T> {
   const id = await createContainer(data, {
-    entrypoint: shellCommand(command),
+    entrypoint: input === 'pipe' ? withWholeInput(shellCommand(command)) : shellCommand(command),
     labels: { [LABEL.owner]: `${process.pid}` },
     input,
     hostConfig: { LogConfig: { Type: 'none' } },
@@ -107,8 +108,9 @@ const inLines =
 
 /** Runs a command in a new container of the current release, and resolves with its exit code. */
 export async function runInContainer(app: string, command: string, attachment: Attachment): Promise<number> {
-  return await withContainer(await readRunData(app), command, attachment.stdin && 'pipe', (id) =>
-    attach(id, attachment),
+  const { stdin } = attachment;
+  return await withContainer(await readRunData(app), command, stdin && 'pipe', (id) =>
+    attach(id, { ...attachment, ...(stdin && { stdin: inFrames(stdin) }) }),
   );
 }
 

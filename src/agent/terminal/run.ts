@@ -1,13 +1,12 @@
 import { stripColours } from '../../core/parse/lines';
 import { HIDDEN } from '../../core/model/redact';
-import { hideGivenValues } from '../../core/hiding/hideValues';
+import { secretHider } from '../../core/hiding/hideSecrets';
 import { LIMITS } from '../../protocol/rules';
 import { readEnvironments } from '../apps/environments';
 import { HidingQueue } from '../apps/hideOutput';
 import { runInContainer } from '../apps/oneOff';
 import { sendBytes, type Stream } from '../stream';
 import { lines } from '../system/lines';
-import { reportIfUnexpected } from '../system/unexpected';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
@@ -15,8 +14,7 @@ import { unlessStalled } from './stalledReader';
 
 /** What plain `run` may do to the data of a command. */
 const CHANGES = {
-  input: 'ignored the input',
-  hidden: 'hidden values in the output',
+  hidden: 'hidden secrets in the output',
   split: `split lines of more than ${LIMITS.lineLength} characters`,
   characters: 'removed or replaced characters that are not plain text',
 } as const;
@@ -27,17 +25,11 @@ const NOT_PLAIN = /[^\P{C}\t]|\uFFFD/u;
 
 const countHidden = (text: string): number => text.split(HIDDEN).length;
 
-async function hasInput({ body }: Stream): Promise<boolean> {
-  for await (const chunk of body) if (chunk.length > 0) return true;
-  return false;
-}
-
 async function runPlain(stream: Stream, app: string, command: string): Promise<number> {
   const changes = new Set<Change>();
-  hasInput(stream).then((has) => has && changes.add('input'), reportIfUnexpected);
-  const { values, publicNames } = (await readEnvironments(app)).hiding;
+  const hideSecrets = secretHider((await readEnvironments(app)).hiding.values);
   const hide = (text: string): string => {
-    const hidden = hideGivenValues(text, values, publicNames);
+    const hidden = hideSecrets(text);
     if (countHidden(hidden) > countHidden(text)) changes.add('hidden');
     return hidden;
   };
@@ -55,7 +47,9 @@ async function runPlain(stream: Stream, app: string, command: string): Promise<n
       await stream.drained();
     }
   };
-  const exitCode = await runInContainer(app, command, { signal: stream.signal, read }).finally(() => queue.flush());
+  const exitCode = await runInContainer(app, command, { signal: stream.signal, stdin: stream.body, read }).finally(() =>
+    queue.flush(),
+  );
   const done = Object.entries(CHANGES).flatMap(([change, text]) => (changes.has(change as Change) ? text : []));
   if (done.length > 0)
     stream.send({

@@ -72,7 +72,7 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     example: '-a APP [--raw] COMMAND',
     summary: "Runs a command in a new container, and exits with that command's code.",
     flags: ['--app', '--raw'],
-    note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, it gets no input, and both of its outputs arrive on stdout, as lines of text with the values hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "date '+%d %B'"`,
+    note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, both of its outputs arrive on stdout, as lines of text with the secrets hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "date '+%d %B'"`,
   },
   'pg:dump': {
     example: '-a APP [NAME] > app.dump',
@@ -91,7 +91,7 @@ export const OTHER_WAYS: readonly (readonly [names: RegExp, advice: string])[] =
   ],
   [
     /(?:^|:)(?:console|shell|bash|sh|ssh|exec|enter)$/,
-    'For a console, use Run Command in App in VS Code. Here, "deis run -a APP COMMAND" runs one command, and with --raw it also passes on input.',
+    'For a console, use Run Command in App in VS Code. Here, "deis run -a APP COMMAND" runs one command, and passes its input on.',
   ],
   [
     /(?:^|[:_])(?:restore|import)$/,

@@ -60,7 +60,7 @@ function decodeView({ text, starts }: View): View {
 }
 
 /** Invisible characters could split a value, or control a terminal. */
-const clean = (text: string): string => stripColours(text).replaceAll(/[^\P{C}\n\t]/gu, '');
+export const clean = (text: string): string => stripColours(text).replaceAll(/[^\P{C}\n\t]/gu, '');
 
 /** The user, password, host, port, path and parameters of a URL, or the values of a connection string or of JSON. */
 function partsOf(value: string): string[] {

@@ -111,12 +111,12 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     text: {
       title: 'Quotes and newlines arrive, and 1 MB of input is refused',
       async run() {
-        const values = `QUOTED="it's \\"so\\" $HOME"\nLINES="first line\nsecond line"\n`;
+        const values = `QUOTED="it's \\"so\\" $HOME"\nSECRET_LINES="first line\nsecond line"\n`;
         stdoutOf(await deis.start(['config:set'], values).ended);
-        const check = `[ "$QUOTED" = 'it'"'"'s "so" $HOME' ] && echo 'a  b'\nprintf '%s' "$LINES" | wc -l\necho "$LINES"\nexit 7`;
+        const check = `[ "$QUOTED" = 'it'"'"'s "so" $HOME' ] && echo 'a  b'\nprintf '%s' "$SECRET_LINES" | wc -l\necho "$SECRET_LINES"\nexit 7`;
         assert.deepEqual(await deis('run', '-a', 'shop', check), {
           stdout: 'a  b\n1\n[hidden]\n[hidden]\n',
-          stderr: 'Warning: "run" has hidden values in the output. To pass data through unchanged, use "run --raw".\n',
+          stderr: 'Warning: "run" has hidden secrets in the output. To pass data through unchanged, use "run --raw".\n',
           code: 7,
         });
         assert.equal(
@@ -124,7 +124,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
           false,
         );
         assert.match(refusalOf(await deis.start(['config:set'], `A=${'a'.repeat(2 ** 20)}`).ended), /input is larger/);
-        assert.match(stdoutOf(await deis('config:unset', 'QUOTED', 'LINES')), /^Released/);
+        assert.match(stdoutOf(await deis('config:unset', 'QUOTED', 'SECRET_LINES')), /^Released/);
       },
     },
     changes: {
@@ -150,22 +150,28 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
       },
     },
     cutInput: {
-      title: 'A command gets no end of input if its client is killed',
+      title: 'A plain command gets its input, but no end of it if its client is killed or the agent stops',
       async run() {
+        assert.equal(stdoutOf(await deis.start(['run', 'wc -l'], 'one\ntwo\n').ended), '2\n');
         const now = () => `${Date.now() / 1000}`;
-        const since = now();
         const [program = '', ...words] = deis.command;
-        const client = spawn(program, [...words, 'run', '--raw', 'cat']);
-        client.stdin.write('The first half\n');
-        await once(client.stdout, 'data');
-        client.kill('SIGKILL');
-        await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
-        const exits = ['--filter=event=die', '--filter=label=deis.owner', '--format={{.Actor.Attributes.exitCode}}'];
-        // At the end of its input, cat would exit with 0.
-        assert.equal(
-          await cluster.onNode(node.name, 'docker', 'events', '--since', since, '--until', now(), ...exits),
-          '137',
-        );
+        for (const victim of ['ssh', 'agent']) {
+          const since = now();
+          const client = spawn(program, [...words, 'run', 'cat']);
+          client.stdin.write('The first half\n');
+          await once(client.stdout, 'data');
+          if (victim === 'agent') await cluster.onNode(node.name, 'systemctl', 'kill', '--signal=KILL', 'deis-agent');
+          else client.kill('SIGKILL');
+          await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
+          client.kill('SIGKILL');
+          const exits = ['--filter=event=die', '--filter=label=deis.owner', '--format={{.Actor.Attributes.exitCode}}'];
+          // At the end of its input, cat would exit with 0.
+          assert.equal(
+            await cluster.onNode(node.name, 'docker', 'events', '--since', since, '--until', now(), ...exits),
+            '137',
+          );
+        }
+        await eventually(async () => stdoutOf(await deis('info')), 60_000);
       },
     },
     shared: {

@@ -1,0 +1,39 @@
+/** Hides secrets in output that may be data, such as an export. Only whole secrets are hidden, so all else arrives as it was printed. */
+import querystring from 'node:querystring';
+import { HIDDEN } from '../model/redact';
+import { clean, type NamedValue } from './hideValues';
+import { showsSecret } from './showsSecret';
+
+/** A shorter secret is hidden only as a word of its own, because it may be a part of a longer number or word. */
+const LONG = 10;
+/** A shorter secret or a switch would match all over the output, so it is hidden only after its name. */
+const ORDINARY = /^(?:.{0,3}|true|false)$/s;
+
+const PASSWORD_IN_URL = /:\/\/[^\s:/]{0,100}:(\S{1,300})@/;
+
+const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+
+function formsOf([, value]: NamedValue): string[] {
+  const password = PASSWORD_IN_URL.exec(value)?.[1] ?? '';
+  // Output is searched line by line, so a key is hidden by its lines.
+  const lines = value.includes('\n') ? value.split(/\r?\n/).filter(({ length }) => length >= LONG) : [];
+  return [value, password, querystring.unescape(password), ...lines]
+    .filter((form) => !ORDINARY.test(form))
+    .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)]);
+}
+
+const patternOf = (form: string): string | RegExp =>
+  form.length < LONG ? new RegExp(`(?<![A-Za-z\\d])${escaped(form)}(?![A-Za-z\\d])`, 'g') : form;
+
+/** The result keeps the number of lines. */
+export function secretHider(values: readonly NamedValue[]): (text: string) => string {
+  const secrets = values.filter((each) => each[1] !== '' && showsSecret(each));
+  const patterns = [...new Set(secrets.flatMap(formsOf))].sort((a, b) => b.length - a.length).map(patternOf);
+  const entries = secrets.filter(([, value]) => ORDINARY.test(value));
+  const hide = (secret: string): string => secret.replaceAll(/.+/g, HIDDEN);
+  return (text) =>
+    entries.reduce(
+      (rest, [name, value]) => rest.replaceAll(`${name}=${value}`, `${name}=${HIDDEN}`),
+      patterns.reduce<string>((rest, pattern) => rest.replaceAll(pattern, hide), clean(text)),
+    );
+}

@@ -2,7 +2,7 @@
  * Fits a project's SQL files to one transaction in the app's own database. As with a dump, what passes here still runs with the app's
  * rights only, in a psql that refuses its own commands.
  */
-import { Readable } from 'node:stream';
+import { blankOut, splitFile, type Piece } from '../../../core/deploy/sql/lexer';
 import { APP_FILE } from '../../../core/model/appFile';
 import { joinNames } from '../../../core/model/format';
 import type { SqlText } from '../../../core/model/tables';
@@ -16,8 +16,7 @@ import { LIMIT_WAITING, LOCK_SECONDS, mayLiftLimit } from './lockLimit';
 import { bytesOfParts, decode, NAME, starting } from './names';
 import { SavedText } from './savedText';
 import { CREATING_DATABASE } from './sorting';
-import { blankOut, splitSql, type Piece } from './splitSql';
-import { describeBinary, hasLostLetter, isDumpInUtf8, withUnixLines } from './textOfFile';
+import { describeBinary, hasLostLetter, isDumpInUtf8 } from './textOfFile';
 
 export interface Place {
   readonly file: string;
@@ -66,8 +65,6 @@ const DROPPING = starting(
 );
 const ADDING_EXTENSION = starting(String.raw`CREATE EXTENSION (?!\s|IF\s)`);
 const SETTING_OF_DATABASE = starting(String.raw`ALTER DATABASE ${NAME} (SET "?(?:search_path|time\s*zone)\b.*)`);
-/** The usual way to create a database unless it exists. It has no semicolon. */
-const CREATING_DATABASE_IF_MISSING = /\bSELECT\s{1,80}'CREATE DATABASE [^;\\]{1,500}\\gexec/gi;
 /** These only print, or set what does not matter here. */
 const HARMLESS_COMMAND = /^\\(?:(?:un)?restrict|encoding|q?echo|timing|pset|set|x|l|list|d[a-zA-Z]{0,3})\+?[\s;]/;
 
@@ -139,25 +136,13 @@ export class SchemaAdapter {
   }
 
   /** @throws AgentError failed */
-  async add({ file, firstLine, text }: SqlText): Promise<void> {
+  add({ file, firstLine, text }: SqlText): void {
     const binary = describeBinary(text);
     if (binary !== undefined) throw new AgentError('failed', `${file} ${binary}. ${UNCHANGED}`);
-    const unix = withUnixLines(text);
-    const plain = unix.replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
-    // The last statement needs no semicolon.
-    const script = Buffer.from(`${plain}\n;`).toString('latin1');
-    const pieces: Piece[] = [];
-    let isComplete = true;
-    try {
-      for await (const batch of splitSql(Readable.from([script]))) for (const piece of batch) pieces.push(piece);
-    } catch (error) {
-      if (!(error instanceof AgentError)) throw error;
-      isComplete = false;
-    }
+    const { pieces, hasQuit, unclosed, createsDatabase } = splitFile(text);
 
     // Its CREATE DATABASE and its \c are left out, so the rest would drop or fill the app's own tables.
-    const createsDatabase = plain !== unix || pieces.some(isCreatingDatabase);
-    if (this.hasTables && createsDatabase)
+    if (this.hasTables && (createsDatabase || pieces.some(isCreatingDatabase)))
       throw new AgentError(
         'failed',
         `${file} creates a database, so it is meant for an empty one, but the app's database has tables. ${UNCHANGED} Dismiss the file, or remove its CREATE DATABASE if the rest should change the app's tables.`,
@@ -173,16 +158,13 @@ export class SchemaAdapter {
     let line = firstLine;
     if (line === 1) this.statements.push({ file, line, text: this.newSession });
     for (const piece of pieces) {
-      if (piece.kind === 'command' && /^\\q(?:uit)?\b/.test(piece.text)) {
-        if (this.hasTables) this.damages.push(`Nothing after psql's \\q has run (line ${line} of ${file}).`);
-        return;
-      }
       if (hasLostLetter(piece) && !(piece.kind === 'rows' && hasSoundRows))
         throw failureAt({ file, line }, ...OTHER_ENCODING);
       this.addPiece(piece, { file, line });
       line += countLineBreaks(piece.text);
     }
-    if (!isComplete) throw failureAt({ file, line }, 'a quote, a comment or a list of rows is never closed');
+    if (hasQuit && this.hasTables) this.damages.push(`Nothing after psql's \\q has run (line ${line} of ${file}).`);
+    if (unclosed !== '') throw failureAt({ file, line }, 'a quote, a comment or a list of rows is never closed');
   }
 
   private addPiece({ kind, text }: Piece, place: Place): void {

@@ -2,6 +2,7 @@
  * Fits a dump from another server to an empty database that the app owns. It is a convenience, not a defence: what passes here still runs
  * with the app's rights only, in a psql that refuses its own commands.
  */
+import { BYTE_ORDER_MARK, type Piece } from '../../../core/deploy/sql/lexer';
 import { takeApart } from './createTable';
 import { badDump } from './dumpFile';
 import { DumpedRows } from './dumpedRows';
@@ -14,7 +15,6 @@ import { RowGuards } from './rowGuards';
 import { SavedText } from './savedText';
 import { EMPTYING, SearchPath } from './searchPath';
 import { fitCollation, prepareCollations } from './sorting';
-import { BYTE_ORDER_MARK, type Piece } from './splitSql';
 import { POLICY_OF_API, Supabase } from './supabase';
 
 const extension = (names: string): string => `CREATE EXTENSION (?:IF NOT EXISTS )?"?(?:${names})\\b`;

@@ -1,5 +1,6 @@
 /** Applies a project's SQL files to its database, whole or not at all, with the app's rights. */
 import { randomInt } from 'node:crypto';
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import type { SqlText } from '../../../core/model/tables';
 import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
 import type { SchemaOptions } from '../../apps/schemaOptions';
@@ -13,7 +14,6 @@ import { failureAt, SchemaAdapter, type Statement } from './adaptSchema';
 import { countLineBreaks } from './adaptSql';
 import { cancelLongWaits, LOCK_SECONDS } from './lockLimit';
 import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
-import { blankOut } from './splitSql';
 
 const MAX_MINUTES = 5;
 /** psql's exit code after an error in a statement. */
@@ -93,7 +93,7 @@ export async function applySchema(
   { warn, record }: SchemaOptions = {},
 ): Promise<string[]> {
   const adapter = new SchemaAdapter(connection.PGDATABASE, record?.replaces !== undefined);
-  for (const file of files) await adapter.add(file);
+  for (const file of files) adapter.add(file);
   const { statements, notes, warnings } = adapter;
   const script = Buffer.from(statements.map(({ text }) => text).join('\n'), 'latin1').toString();
 

@@ -1,6 +1,6 @@
 /** Takes pg_dump's CREATE TABLE apart, so that a default or a CHECK that fails here does not cost the table's rows. */
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { FULL_NAME, NAME, starting } from './names';
-import { blankOut } from './splitSql';
 
 export const HEAD = starting(String.raw`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(${FULL_NAME}) \(`);
 export const COLUMN = starting(NAME);

@@ -1,6 +1,6 @@
 /** Counts the rows that a dump holds, as they pass. */
+import type { Piece } from '../../../core/deploy/sql/lexer';
 import { tableName, FULL_NAME, partsOf, starting } from './names';
-import type { Piece } from './splitSql';
 
 const FILLING = starting(`(COPY|INSERT INTO) (${FULL_NAME})`);
 /** In other formats, a line is not a row. */

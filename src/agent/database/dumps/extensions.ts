@@ -1,8 +1,8 @@
 /** Creates the extensions that a dump names, and those that it only uses: pg_dump --schema=public leaves them out. */
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { call } from './helper';
 import { bytesOfParts, FULL_NAME, literal, NAME, oneOf, starting } from './names';
 import type { SearchPath } from './searchPath';
-import { blankOut } from './splitSql';
 
 /** Patterns for the names that give an extension away. */
 const KNOWN = Object.entries({

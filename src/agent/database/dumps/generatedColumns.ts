@@ -2,9 +2,9 @@
  * A dump lacks the values of generated columns, so PostgreSQL computes them while the rows load. A function of the app may fail then, or
  * read a table that is still empty. So such a column is NULL at first, and gets its expression when all tables have their rows.
  */
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { COLUMN, HEAD, splitList } from './createTable';
 import { FULL_NAME, NAME, starting } from './names';
-import { blankOut } from './splitSql';
 
 /** For the shape of a column. A type with a schema may be a domain that refuses NULL. */
 const GENERATED = /^(\S+ [^.]* GENERATED ALWAYS AS \()(x*)\) STORED(?: CONSTRAINT \S+(?= NOT NULL))?( NOT NULL)?/;

@@ -2,10 +2,10 @@
  * A value of the type regclass may name an index, which pg_dump creates after the rows. So the rows of such a table wait as text until the
  * indexes exist, and are loaded before the foreign keys and materialized views that need them.
  */
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { splitList } from './createTable';
 import { call } from './helper';
 import { FULL_NAME, literal, starting } from './names';
-import { blankOut } from './splitSql';
 
 const DEFINING = starting(`CREATE (?:UNLOGGED )?(?:TABLE|DOMAIN|TYPE) (?:IF NOT EXISTS )?(${FULL_NAME})`);
 const REGCLASS = /(?<!::)\bregclass\b/;

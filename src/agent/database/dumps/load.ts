@@ -1,5 +1,6 @@
 /** Loads a dump into a new database, with the rights of the app that will own it. */
 import * as v from 'valibot';
+import type { Piece } from '../../../core/deploy/sql/lexer';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
 import { chooseLogin } from '../../apps/spareLogin';
@@ -14,7 +15,7 @@ import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
 import { readEarlierFailure, readMissing } from './missing';
 import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
 import { chooseCollation, CREATING_DATABASE } from './sorting';
-import { splitSql, type Piece } from './splitSql';
+import { splitSql } from './splitSql';
 import { unlessAborted } from '../../../adapters/net/abort';
 import { fallBackTo } from '../../system/unexpected';
 

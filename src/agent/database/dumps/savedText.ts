@@ -2,8 +2,8 @@
  * PowerShell's > decodes a program's output with the console's code page, and saves it as Unicode. The encoding that the dump names is
  * then out of date, and if the code page was another one, each letter outside ASCII has turned into other signs.
  */
+import type { Piece } from '../../../core/deploy/sql/lexer';
 import { starting } from './names';
-import type { Piece } from './splitSql';
 
 const NAMING_ENCODING = starting(String.raw`SET (?:client_encoding\s*(?:=|TO)|NAMES)\s*'?([\w-]+)`);
 const MAX_WORDS = 300;

@@ -1,10 +1,10 @@
 /** Chooses how a restored database sorts, and fits the dump's collations to the nodes. */
 import * as v from 'valibot';
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { collationLike, DEFAULT_COLLATION, type Collation } from '../collation';
 import { quoteText, readRows, type SqlOptions } from '../sql';
 import { call } from './helper';
 import { decode, FULL_NAME, literal, NAME, partsOf, starting } from './names';
-import { blankOut } from './splitSql';
 
 export const CREATING_DATABASE = starting(`CREATE DATABASE ${NAME}`);
 const OPTION = /\b(\w+)\s*(?:=\s*)?((?:'[^']*')+)|\b((?:locale_)?provider)\s*(?:=\s*)?(\w+)/gi;

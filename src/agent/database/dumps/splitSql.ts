@@ -1,134 +1,31 @@
-/** Splits a psql script as it arrives, so that text in strings and rows is never taken for a statement. */
+/** Splits a dump as it arrives. */
+import { Splitter, type Piece } from '../../../core/deploy/sql/lexer';
 import { formatSize } from '../../../core/model/format';
 import { badDump, PART_OF_FOLDER } from './dumpFile';
-import { starting } from './names';
 
 /** A statement is held in memory. The rows of COPY are not, so they have no limit. */
 const MAX_STATEMENT_BYTES = 2 ** 24;
 
-/** `gap` is white space or a comment between statements. `command` is one of psql's own, with a backslash. */
-export interface Piece {
-  readonly kind: 'statement' | 'command' | 'gap' | 'rows';
-  readonly text: string;
-}
-
-/** Files that were joined may have one between them. */
-export const BYTE_ORDER_MARK = '\xef\xbb\xbf';
-const END_OF_ROWS = '\n\\.\n';
-const OPENING = /[;'"]|--|\/\*|(?<![\w$\x80-\xff])(?:e'|\$(?!\d)[\w\x80-\xff]*\$)/gi;
-const openingOr = (pattern: RegExp): RegExp => new RegExp(`${OPENING.source}|${pattern.source}`, 'gi');
-/** The statements that have semicolons of their own, and what encloses these. */
-const WITH_INNER_STATEMENTS = [
-  [starting('CREATE (?:OR REPLACE )?RULE '), openingOr(/[()]/)],
-  [
-    starting('CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) '),
-    openingOr(/(?<![\w$.\x80-\xff])(?:BEGIN\s+ATOMIC|CASE|END)(?![\w$\x80-\xff])/),
-  ],
-] as const;
-
-function find(pattern: RegExp, text: string, from: number): { token: string; end: number } | undefined {
-  pattern.lastIndex = from;
-  const token = pattern.exec(text)?.[0];
-  return token === undefined ? undefined : { token, end: pattern.lastIndex };
-}
-
-/** The end of the string, name or comment that `opening` has begun. Undefined if it has not arrived. */
-function findClosing(opening: string, text: string, from: number): number | undefined {
-  if (opening === '--') return find(/\r\n?|\n/g, text, from)?.end;
-  const inner = opening === '/*' ? /\/\*|\*\//g : /^e'/i.test(opening) ? /\\.|''?/gs : undefined;
-  if (inner === undefined) {
-    const index = text.indexOf(opening, from);
-    return index < 0 ? undefined : index + opening.length;
-  }
-  let depth = 1;
-  for (let found = find(inner, text, from); found !== undefined; found = find(inner, text, found.end)) {
-    if (found.token === '/*') depth += 1;
-    if (['*/', "'"].includes(found.token) && --depth === 0) return found.end;
-  }
-  return undefined;
-}
-
-function findSemicolon(text: string): number | undefined {
-  const [, tokens = OPENING] = WITH_INNER_STATEMENTS.find(([start]) => start.test(text)) ?? [];
-  let depth = 0;
-  for (let from: number | undefined = 0; from !== undefined;) {
-    const found = find(tokens, text, from);
-    if (found === undefined || (found.token === ';' && depth === 0)) return found?.end;
-    const step = /^(?:\(|BEGIN|CASE)/i.test(found.token) ? 1 : /^(?:\)|END)/i.test(found.token) ? -1 : 0;
-    depth = Math.max(0, depth + step);
-    from = step !== 0 || found.token === ';' ? found.end : findClosing(found.token, text, found.end);
-  }
-  return undefined;
-}
-
-/** Replaces each comment, string and quoted name of a statement. */
-function replaceEnclosed(text: string, replace: (kind: 'comment' | 'string' | 'name', text: string) => string): string {
-  const parts: string[] = [];
-  let from = 0;
-  for (let found = find(OPENING, text, 0); found !== undefined; found = find(OPENING, text, from)) {
-    const { token } = found;
-    const start = found.end - token.length;
-    const end = token === ';' ? found.end : (findClosing(token, text, found.end) ?? text.length);
-    const kind = ['--', '/*'].includes(token) ? 'comment' : token === '"' ? 'name' : 'string';
-    parts.push(text.slice(from, start), token === ';' ? token : replace(kind, text.slice(start, end)));
-    from = end;
-  }
-  return parts.join('') + text.slice(from);
-}
-
-/** A statement of the same length with spaces for its comments and within its strings. `fill` replaces the characters of quoted names. */
-export const blankOut = (statement: string, fill?: string): string =>
-  replaceEnclosed(statement, (kind, text) => {
-    if (kind === 'name') return fill?.repeat(text.length) ?? text;
-    return kind === 'comment' ? ' '.repeat(text.length) : `'${' '.repeat(Math.max(0, text.length - 2))}'`;
-  });
-
-export const withoutComments = (statement: string): string =>
-  replaceEnclosed(statement, (kind, text) => (kind === 'comment' ? ' ' : text));
-
-function findPiece(text: string): [kind: Piece['kind'], end: number | undefined] {
-  if (text.startsWith(BYTE_ORDER_MARK)) return ['gap', BYTE_ORDER_MARK.length];
-  const [start] = /^(?:[ \t\r\n\f]+|--|\/\*|\\)/.exec(text) ?? [];
-  if (start === undefined) return ['statement', findSemicolon(text)];
-  if (start === '\\') return ['command', findClosing('--', text, 1)];
-  return ['gap', start.trim() === '' ? start.length : findClosing(start, text, 2)];
-}
-
-/** Without their end, the last characters wait for the next chunk, because they may begin it. */
-const takeRows = (text: string, end = text.length - END_OF_ROWS.length) => ['rows', end] as const;
-
 /** Yields batches of pieces that together are the whole script. */
 export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<Piece[]> {
-  const state = { rest: '', isInRows: false };
-  function* takeComplete(): Generator<Piece> {
-    for (;;) {
-      const { rest, isInRows } = state;
-      const endOfRows = isInRows ? findClosing(END_OF_ROWS, rest, 0) : undefined;
-      const [kind, end = 0] = isInRows ? takeRows(rest, endOfRows) : findPiece(rest);
-      if (end <= 0) return;
-      const text = rest.slice(0, end);
-      state.rest = rest.slice(end);
-      state.isInRows = isInRows ? endOfRows === undefined : /^COPY\s.*\bFROM\s+stdin\b/is.test(text);
-      yield { kind, text };
-    }
-  }
+  const splitter = new Splitter();
   let scanned = 0;
   for await (const chunk of script) {
-    state.rest += chunk;
+    splitter.rest += chunk;
     // A long statement is scanned again only when it has doubled.
-    if (state.rest.length < Math.min(2 * scanned, MAX_STATEMENT_BYTES)) continue;
-    yield [...takeComplete()];
-    scanned = state.rest.length;
+    if (splitter.rest.length < Math.min(2 * scanned, MAX_STATEMENT_BYTES)) continue;
+    yield [...splitter.takeComplete()];
+    scanned = splitter.rest.length;
     if (scanned > MAX_STATEMENT_BYTES)
       throw badDump(
         `A statement is longer than ${formatSize(MAX_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
       );
   }
-  yield [...takeComplete()];
+  yield [...splitter.takeComplete()];
   // Rows without their COPY, as in the .dat files of such a dump.
-  if (!state.isInRows && /^(?!.*\sFROM stdin;).*\n\\\.\n+$/s.test(state.rest)) throw badDump(PART_OF_FOLDER);
-  if (state.rest !== '')
+  if (!splitter.isInRows && /^(?!.*\sFROM stdin;).*\n\\\.\n+$/s.test(splitter.rest)) throw badDump(PART_OF_FOLDER);
+  if (splitter.rest !== '')
     throw badDump(
-      `The file is incomplete or damaged: it ends in ${state.isInRows ? 'the rows of a table' : 'a statement that lacks its semicolon or a closing quote'}. Copy it again, or dump again.`,
+      `The file is incomplete or damaged: it ends in ${splitter.isInRows ? 'the rows of a table' : 'a statement that lacks its semicolon or a closing quote'}. Copy it again, or dump again.`,
     );
 }

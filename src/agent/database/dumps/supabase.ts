@@ -1,7 +1,7 @@
 /** Supabase's schema file leaves out the platform's own schemas, but refers to them, and its data file has their rows. */
+import { blankOut } from '../../../core/deploy/sql/lexer';
 import { quoteName } from '../sql';
 import { bytesOfParts, FULL_NAME, NAME, oneOf, starting } from './names';
-import { blankOut } from './splitSql';
 
 const SCHEMA = oneOf('auth|storage|supabase_functions|supabase_migrations|realtime|net|cron|pgmq|pgsodium|vault');
 const ROLE = oneOf('anon|authenticated|service_role|dashboard_user|supabase_\\w+');

@@ -1,7 +1,7 @@
 /** What is wrong with the way in which a project's SQL file was saved. It arrives decoded, with U+FFFD for each byte that is no UTF-8. */
+import { withoutComments, type Piece } from '../../../core/deploy/sql/lexer';
 import { DUMP_ARCHIVE } from '../../../core/model/tables';
 import { starting } from './names';
-import { withoutComments, type Piece } from './splitSql';
 
 const LOST_LETTER = '\xef\xbf\xbd';
 const WITH_BODY = starting(String.raw`DO\b`, 'CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) ');
@@ -14,10 +14,6 @@ export function describeBinary(text: string): string | undefined {
     ? 'has NUL bytes, so it is compressed, damaged or no text. Save it as plain SQL'
     : undefined;
 }
-
-/** Old Macs end lines with CR. In a file with other line ends, a single CR may be a part of the data. */
-export const withUnixLines = (text: string): string =>
-  /^[^\r\n]*\r+[^\r\n]/.test(text) ? text.replaceAll(/\r\n?/g, '\n') : text;
 
 /** Rows may have U+FFFD from their source. A file that was not saved as UTF-8 has lost all letters outside ASCII, and not only some. */
 export const isDumpInUtf8 = (text: string): boolean =>

@@ -2,6 +2,7 @@
 import { hashOf } from '../../model/hash';
 import { DUMP_ARCHIVE } from '../../model/tables';
 import { mayHaveLogins } from './logins';
+import { outlineOf } from './statements';
 
 export interface SqlFile {
   readonly name: string;
@@ -49,19 +50,15 @@ const TITLED_STEP =
   /^(?:.*\/)?(v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
 
 /** A title counts only if the step has a second file among `others`, in any folder, or only removes things. */
-function undoesMigration(file: string, text: string, others: readonly string[]): boolean {
+function undoesMigration(file: string, bare: string, others: readonly string[]): boolean {
   const step = TITLED_STEP.exec(file)?.[1];
   if (step === undefined) return DOWN_FILE.test(file);
   const folder = file.replace(/\/(?:up|migration)\.sql$/, '/');
   const hasNumber = (name: string): boolean => name.startsWith(step) && /^[._-]\D/.test(name.slice(step.length));
   const isTwin = (other: string): boolean => !other.startsWith(folder) && other.split('/').some(hasNumber);
-  const bare = text.toLowerCase().replaceAll(NO_STATEMENT, ' ');
   return others.some(isTwin) || (/\b(?:drop|delete|truncate)\b/.test(bare) && !/\b(?:create|add)\b/.test(bare));
 }
 
-/** Comments, strings, the rows of COPY and the bodies of functions. */
-const NO_STATEMENT =
-  /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
 const OTHER_DIALECT =
   /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?(?!select |distinct )\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
 const QUERY_OF_SQLC = /^-- name: \w+ :\w/m;
@@ -115,7 +112,7 @@ export function describeSql(name: string, content: string | undefined, others: r
   const isArchive = DUMP_ARCHIVE.test(content ?? '');
   const written = isArchive ? '' : (content ?? '');
   const [text = ''] = written.replaceAll(written.includes('\n') ? '\r\n' : '\r', '\n').split(DOWN_PART, 1);
-  const bare = normalize(text.toLowerCase().replaceAll(NO_STATEMENT, ' '));
+  const bare = outlineOf(text);
   const tables = [...new Set(namesIn(bare, CREATED_TABLE))];
   const objects = namesIn(bare, CREATED_OTHER);
   const hasRows = /\binsert into |\bfrom stdin;/.test(bare);
@@ -127,7 +124,7 @@ export function describeSql(name: string, content: string | undefined, others: r
     return OTHER_DIALECT.test(bare) ? 'otherDialect' : undefined;
   }
   const flaw = findFlaw();
-  const isDownward = undoesMigration(name, text, others);
+  const isDownward = undoesMigration(name, bare, others);
   const needs = [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table));
 
   function judge(): SqlFile['kind'] {

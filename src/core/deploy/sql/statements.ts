@@ -1,5 +1,6 @@
 /** The statements of a SQL file, and what they do to a database that is in use. */
 import type { SqlEffect, SqlOffer, SqlText } from '../../model/tables';
+import { replaceEnclosed, splitFile, withoutComments } from './lexer';
 
 export interface Statement {
   /** As it is written, on one line and without comments. */
@@ -8,16 +9,6 @@ export interface Statement {
   readonly bare: string;
 }
 
-const TOKEN = new RegExp(
-  [
-    // A comment, a command of psql, and the end of a statement.
-    String.raw`--.*|/\*|\\.*|;`,
-    String.raw`(?<![\w$])e'(?:\\[^]|[^'\\])*(?:'|$)|'[^']*(?:'|$)|"[^"]*(?:"|$)`,
-    String.raw`(?<![\w$])(\$\w{0,63}\$)[^]*?(?:\1|$)`,
-  ].join('|'),
-  'gi',
-);
-const STRING_OR_COMMENT = /('[^']*')|--.*|\/\*[^]*?(?:\*\/|$)/g;
 const ROUTINE = /^create (?:or replace )?(?:function|procedure) (?:[^ (.]+\.)?([^ (]+)/;
 
 /** Each call repeats that much. */
@@ -25,53 +16,53 @@ const MAX_OF_BODY = 2_000;
 
 const onOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 const simplify = (text: string): string => onOneLine(text.toLowerCase().replaceAll('"', ''));
-const withBody = (text: string): string => simplify(text.replaceAll(STRING_OR_COMMENT, '$1 '));
+const decode = (bytes: string): string => Buffer.from(bytes, 'latin1').toString();
 
-/** A comment may have others in it. */
-function findCommentEnd(script: string, from: number): number {
-  const marks = Object.assign(/\/\*|\*\//g, { lastIndex: from });
-  let depth = 1;
-  for (const { 0: mark, index } of script.matchAll(marks))
-    if ((depth += mark === '/*' ? 1 : -1) === 0) return index + mark.length;
-  return script.length;
+/** Rewrites the code between dollar quotes. Any other string is left to `other`. */
+function inBody(string: string, rewrite: (code: string) => string, other = string): string {
+  const quote = /^\$[^$]*\$/.exec(string)?.[0];
+  return quote === undefined ? other : `${quote} ${rewrite(string.slice(quote.length, -quote.length))} ${quote}`;
 }
 
-function findRowsEnd(script: string, from: number): number {
-  const end = script.indexOf('\n\\.', from);
-  return end < 0 ? script.length : end;
-}
+/** Also without the comments in the body of a function. */
+const uncommented = (code: string): string =>
+  replaceEnclosed(code, (kind, text) =>
+    kind === 'comment' ? ' ' : kind === 'string' ? inBody(text, withoutComments) : text,
+  );
 
-function blankOut(token: string): string {
-  if (token.startsWith('"')) return token.replaceAll(/[^\p{L}\w"]/gu, '_');
-  return token === "''" ? " '' " : " '_' ";
-}
+const withBody = (text: string): string => simplify(uncommented(text));
 
-function* splitStatements(sql: string): Generator<Statement> {
-  const script = `${sql}\n;`;
-  const tokens = new RegExp(TOKEN);
-  let text = '';
-  let bare = '';
-  let from = 0;
-  for (let found = tokens.exec(script); found !== null; found = tokens.exec(script)) {
-    const [token] = found;
-    const before = script.slice(from, found.index);
-    const isCode = !/^[-/\\;]/.test(token);
-    text += before + (isCode ? token : ' ');
-    bare += before + (isCode ? blankOut(token) : ' ');
-    if (token === '/*') tokens.lastIndex = findCommentEnd(script, tokens.lastIndex);
-    if (token === ';') {
-      if (/^\s*copy\b.*\bfrom\s+stdin\b/is.test(bare)) tokens.lastIndex = findRowsEnd(script, tokens.lastIndex);
-      if (text.trim() !== '') yield { text, bare: simplify(bare) };
-      text = '';
-      bare = '';
-    }
-    from = tokens.lastIndex;
-  }
+const blankOut = (statement: string): string =>
+  replaceEnclosed(statement, (kind, text) => {
+    if (kind === 'name') return text.replaceAll(/[^\p{L}\w"]/gu, '_');
+    return kind === 'comment' ? ' ' : text === "''" ? " '' " : " '_' ";
+  });
+
+/** Without their comments and semicolons. */
+const splitStatements = (sql: string): string[] =>
+  splitFile(sql)
+    .pieces.flatMap(({ kind, text }) => (kind === 'statement' ? withoutComments(decode(text)).slice(0, -1) : []))
+    .filter((text) => text.trim() !== '');
+
+/** All that a file does at once, on one line and in lower case. It has no comments, strings, rows or bodies of functions. */
+export function outlineOf(sql: string): string {
+  const outline = (code: string, runsBodies = false): string =>
+    replaceEnclosed(code, (kind, text) => {
+      if (kind === 'name') return text;
+      return kind === 'string' && runsBodies ? inBody(text, outline, ' ') : ' ';
+    });
+  const { pieces, unclosed } = splitFile(sql);
+  const parts = pieces.map(({ kind, text }) => {
+    if (kind !== 'statement') return kind === 'command' ? text : ' ';
+    return outline(text, /^do\b/i.test(text)).replace(/\bbegin\s+atomic\b.*/is, ';');
+  });
+  return simplify(decode(parts.join('') + outline(unclosed)));
 }
 
 /** `routines` has what each function removes, by its name. It gains the functions that `sql` creates. */
 export function listStatements(sql: string, routines = new Map<string, string>()): Statement[] {
-  return [...splitStatements(sql)].map(({ text, bare: given }) => {
+  return splitStatements(sql).map((text) => {
+    const given = simplify(blankOut(text));
     const name = ROUTINE.exec(given)?.[1];
     const removing =
       name === undefined

@@ -118,21 +118,44 @@ describe('The statements of a new SQL file', () => {
       assert.deepEqual(effectsOf(`${comment} DROP TABLE a;`).removing, [{ file: 'a.sql', statement: 'DROP TABLE a' }]);
   });
 
+  it('are those that run', () => {
+    const scripts: [text: string, removing: string[]][] = [
+      ["SELECT $größe$ it's $größe$; DROP TABLE orders;", ['DROP TABLE orders']],
+      ['CREATE FUNCTION f() RETURNS void BEGIN ATOMIC SELECT 1; DELETE FROM a; END;', []],
+      ['CREATE RULE r AS ON INSERT TO a DO ALSO (SELECT 1; DELETE FROM b);', []],
+      ["SELECT größe'\\'; DROP TABLE a; --'", ['DROP TABLE a']],
+      ['SELECT 1;\n\\q\nDROP TABLE a;', []],
+      ['-- From an old Mac\rDROP TABLE a;\r', ['DROP TABLE a']],
+    ];
+    for (const [text, removing] of scripts) {
+      const adapter = new SchemaAdapter('own', true);
+      adapter.add({ file: 'a.sql', firstLine: 1, text });
+      const ran = adapter.statements.flatMap((each) => /^(?:DROP|DELETE)[^;]*/.exec(each.text) ?? []);
+      assert.deepEqual([effectsOf(text).removing.map(({ statement }) => statement), ran], [removing, removing], text);
+    }
+  });
+
+  it('decide what kind of file it is', () => {
+    assert.equal(describeSql('a.sql', "SELECT $größe$ it's $größe$; CREATE TABLE a ();").kind, 'tables');
+    assert.equal(describeSql('a.sql', '/* a /* b */ CREATE TABLE a (); */ SELECT 1;').kind, 'other');
+    assert.ok(!describeSql('a.sql', 'CREATE PROCEDURE p() BEGIN ATOMIC INSERT INTO a VALUES (1); END').hasRows);
+  });
+
   it('block writes although another schema gets a table of the same name', () => {
     assert.equal(effectsOf('CREATE TABLE old.a (b int); CREATE INDEX ON public.a (b);').blocking.length, 1);
   });
 
-  it("are not left out unsaid after psql's \\q", async () => {
+  it("are not left out unsaid after psql's \\q", () => {
     const adapter = new SchemaAdapter('own', true);
-    await adapter.add({ file: '2.sql', firstLine: 1, text: `SELECT 1;\n\\q\n${ADD}` });
+    adapter.add({ file: '2.sql', firstLine: 1, text: `SELECT 1;\n\\q\n${ADD}` });
     assert.match(adapter.warnings.join(), /Nothing after .*line 2 of 2.sql/);
   });
 
-  it('are named if they are changed or left out, without their strings', async () => {
+  it('are named if they are changed or left out, without their strings', () => {
     const text = `BEGIN;\nCREATE INDEX CONCURRENTLY ON a (b);\nCREATE ROLE ann PASSWORD 'secret';\nSET lock_timeout = 0;\nSET lock_timeout = '2s';\nDROP TABLE usrs;\nCOMMIT;`;
     const full = new SchemaAdapter('own', true);
     const empty = new SchemaAdapter('own', false);
-    for (const adapter of [full, empty]) await adapter.add({ file: '2.sql', firstLine: 1, text });
+    for (const adapter of [full, empty]) adapter.add({ file: '2.sql', firstLine: 1, text });
     assert.deepEqual(full.warnings.join().match(/(?<=line )\d/g), ['2', '3', '4']);
     assert.doesNotMatch([...full.warnings, ...full.notes].join(), /secret/);
     assert.equal(full.statements.at(-1)?.text, 'DROP TABLE usrs;');

@@ -6,7 +6,7 @@ import { buildAgent } from '../build/build.mjs';
 const raiseVersion = {
   name: 'raise-version',
   setup(build) {
-    build.onLoad({ filter: /src\/protocol\/index\.ts$/ }, async ({ path }) => ({
+    build.onLoad({ filter: /src\/protocol\/versions\.ts$/ }, async ({ path }) => ({
       contents: (await readFile(path, 'utf8')).replace(/(?<=const VERSION = )\d+/, (version) => Number(version) + 1),
       loader: 'ts',
     }));

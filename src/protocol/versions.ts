@@ -5,8 +5,10 @@ import type { Requests } from '.';
 export const VERSION = 10;
 /** The floor: every member needs this version, except for `FROZEN`. It stays below `VERSION`, so that a node that is down during an update blocks nothing. */
 export const OLDEST_AGENT = 9;
-/** The oldest extension that the agent serves. `FROZEN` is served from `OLDEST_AGENT` on, and `status` to all. */
+/** The oldest extension that the agent serves in full. `status` is served to all. */
 export const OLDEST_CLIENT = 10;
+/** The oldest extension that may send `FROZEN`. Earlier ones would change nodes without regard for the database, Redis or the roster. */
+export const OLDEST_FROZEN_CLIENT = 3;
 
 /** The requests that are sent to agents of every version, so their form never changes. */
 export const FROZEN: ReadonlySet<string> = new Set<keyof Requests>([

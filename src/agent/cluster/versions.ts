@@ -3,7 +3,7 @@ import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { OLDEST_AGENT, oldAgentsMessage, VERSION } from '../../protocol';
 import type { ClusterView } from './clusterView';
-import { AGENT_LABEL, updateNode } from './members';
+import { AGENT_LABEL, updateNode, type SwarmMember } from './members';
 import type { Peers } from './peers';
 
 interface Cluster {
@@ -11,17 +11,28 @@ interface Cluster {
   readonly peers: Pick<Peers, 'lastReport'>;
 }
 
-/** The names of the nodes whose agent is older than `version`. Agents of version 1 do not state theirs. */
-export const findOlderAgents = ({ view, peers }: Cluster, version: number): string[] =>
-  view.known.members
-    .filter((member) => ((peers.lastReport(member.address) ?? member).agentVersion ?? 1) < version)
+/** Undefined: the node is still joining, and has not told its version yet. Agents of version 1 never tell it. */
+export function agentVersionOf({ peers }: Pick<Cluster, 'peers'>, member: SwarmMember): number | undefined {
+  const report = peers.lastReport(member.address);
+  return (report ?? member).agentVersion ?? (report === undefined && member.state !== 'down' ? undefined : 1);
+}
+
+/** The names of the nodes whose agent is older than `version`. */
+export const findOlderAgents = (cluster: Cluster, version: number): string[] =>
+  cluster.view.known.members
+    .filter((member) => (agentVersionOf(cluster, member) ?? version) < version)
     .map(({ hostname }) => hostname)
     .sort();
 
 /** `feature` is the subject of a sentence. @throws AgentError oldAgents */
 export function requireAgents(cluster: Cluster, version: number, feature: string): void {
   const older = findOlderAgents(cluster, version);
-  if (older.length > 0) throw new AgentError('oldAgents', oldAgentsMessage(feature, joinNames(older)));
+  if (older.length === 0) return;
+  const hasDown = cluster.view.known.members.some(
+    ({ hostname, state }) => older.includes(hostname) && state === 'down',
+  );
+  const first = hasDown ? ' A node that is down must first be powered on, replaced or removed.' : '';
+  throw new AgentError('oldAgents', oldAgentsMessage(feature, joinNames(older)) + first);
 }
 
 /** For every request but the frozen ones, for a push and for the terminal. @throws AgentError oldAgents */

@@ -3,6 +3,7 @@ import { joinNames } from '../../core/model/format';
 import type { App } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import type { GitRecord, State } from '../cluster/records';
+import { requireFloor } from '../cluster/versions';
 import { AgentError } from '../errors';
 import { nameOfKey, readCurrentState } from '../git/currentKey';
 import { withAdvice } from '../git/pushAdvice';
@@ -18,6 +19,9 @@ import type { Operation } from './operation';
 import type { TerminalRequest, TerminalResult } from './request';
 import { runInApp } from './run';
 import { listApps, listReleases, showInfo } from './views';
+
+/** As in the window, logs and data can be read while a node has an old agent. */
+const READING: readonly TerminalRequest['command'][] = ['info', 'releases', 'logs', 'pg:dump'];
 
 /** @throws AgentError */
 function findOperatorKey(git: GitRecord | undefined, fingerprint: string): GitRecord['keys'][number] {
@@ -135,6 +139,7 @@ export function createTerminal(
     const operation = { agent, stream, state, app, fingerprint: key.fingerprint };
     longCommands += Number(isLong);
     try {
+      if (!READING.includes(request.command)) requireFloor(agent, request.command);
       return await untilEnded(operation, (limited) => operate({ ...operation, stream: limited }, live, request));
     } catch (error) {
       throw advice.addToError(withAdvice(error, state, app));

@@ -61,7 +61,10 @@ async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: r
   await ensureQuorum(run);
   const view = await store.read(run);
   if (view === undefined) {
-    throw commandFailed('A key for each computer needs the new agent on every node. Run Update Nodes.', 'updateNodes');
+    throw commandFailed(
+      'A key for each computer needs a newer agent on every node. Run Repair Cluster.',
+      'updateAgents',
+    );
   }
   return { store, keys: ((await readListedKeys(run, store, view)) ?? run.journal.data).accessKeys ?? [] };
 }

@@ -7,7 +7,6 @@ export async function checkRelease(run: PlatformRun, app: string, context: Deplo
   const { checks } = run.platform;
   if (checks === undefined) return [];
   const limit = run.provider.clock.deadline(LOOK_MS, run.signal);
-  // Old agents lack the call.
   const found = await checks.look({ ...run, signal: limit.signal }, app, 'afterDeploy').catch(() => []);
   limit.dispose();
   const warnings = withoutDismissed(found);

@@ -74,9 +74,6 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: 
     : direct;
 }
 
-export const NEEDS_UPDATE =
-  'Before a key may operate apps from a terminal, all nodes need a newer agent. Run Update Nodes.';
-
 export const DEFAULT_REMOTE = 'deis';
 
 export const remoteNameProblem = (name: string): string | undefined =>

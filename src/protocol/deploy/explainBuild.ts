@@ -69,9 +69,6 @@ export function explainBuild(
   instructions: readonly Instruction[],
   line?: number,
 ): { readonly message: string; readonly nextStep?: string | undefined } {
-  // An older agent overlooks this if a long stack trace follows it.
-  if (lines.some(showsLackOfMemory))
-    return { message: 'The build ran out of memory. Run Update Nodes, and deploy again.' };
   const failed = `The build failed${line === undefined ? '' : ` at line ${line} of the Dockerfile`}`;
   const reason = findBuildError(lines);
   const code = /did not complete successfully: exit code: (\d{1,3})/.exec(reason)?.[1];

@@ -1,7 +1,6 @@
-import { NEEDS_UPDATE } from '../../core/git/gitAddress';
 import type { AddedKey } from '../../core/git/gitOperations';
 import { hasPlatform } from '../../core/model/apps';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
@@ -82,8 +81,7 @@ export const changeGitKeyRight: Command = async (services, call) => {
   if (fingerprint === undefined) return undefined;
   const right = await findRight(core, cluster, call, { fingerprint });
   if (right === undefined) return undefined;
-  const { mayOperate, note } = right;
-  if (mayOperate === undefined) throw new ClusterError(NEEDS_UPDATE, { code: 'invalidInput', remedy: 'updateNodes' });
+  const { mayOperate = false, note } = right;
   const keys = await withProgress('Changing the key', ({ signal }) =>
     git.setRight(cluster.id, fingerprint, mayOperate, signal),
   );

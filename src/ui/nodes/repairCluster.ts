@@ -6,9 +6,12 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
+import { LOCKS_OUT } from '../upkeep/updateNodes';
 import { count } from '../words';
 
 const BUTTON = 'Repair Cluster';
+const WITHOUT_REBOOT =
+  'The agents are updated one at a time, without a reboot, and your apps keep running. The update waits for running deploys, restores and backups.';
 
 /** Lists what is missing on a cluster and restores it after confirmation. A program gets the list of restored items. */
 export const repairCluster = clusterCommand(
@@ -68,6 +71,7 @@ async function ask(
     'This restores:',
     ...missing.map((what) => `• ${what}`),
     ...(left.length === 0 ? [] : ['', ...left]),
+    ...(cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld) ? ['', WITHOUT_REBOOT, LOCKS_OUT] : []),
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
     hasAccount(cluster)

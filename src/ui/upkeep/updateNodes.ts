@@ -10,6 +10,9 @@ const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
   'It takes a few minutes for each node. If you cancel, run the command again to continue.';
 
+export const LOCKS_OUT =
+  "The new agents can't be replaced with older ones, so every computer that manages this cluster then needs this version of the extension.";
+
 const askAboutMisfits = (misfits: readonly Misfit[]): Promise<boolean> =>
   confirm(
     'Some running apps would not fit after the update. Update anyway?',
@@ -44,7 +47,8 @@ export const updateNodes = clusterCommand(
     const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
     const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
     const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
-    const detail = [DETAIL, ...describeDataOnNodes(cluster)].join('\n\n');
+    const hasOldAgent = cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld);
+    const detail = [DETAIL, ...(hasOldAgent ? [LOCKS_OUT] : []), ...describeDataOnNodes(cluster)].join('\n\n');
     if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, detail, 'Update Nodes')))
       return undefined;
     const { updates } = core;

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { NodeUpkeep } from '../../../src/core/model/snapshot';
+import { runCommand } from '../../../src/core/ssh/command';
 import type { UpdateResult } from '../../../src/core/upkeep/updateOperations';
+import { AGENT_PATH, UNITS } from '../../../src/protocol';
 import { askAgent } from '../rig/database';
 import { eventuallyInCloud } from '../rig/eventually';
 import { context, type OpenCluster } from '../rig/window';
@@ -21,6 +23,14 @@ export async function assertRunsAgent(cluster: OpenCluster, name: string, progra
   const status = await askAgent(cluster, name, 'status', {});
   assert.equal(status.agent.sha256, createHash('sha256').update(program).digest('hex'), `${name} runs another agent.`);
   return status;
+}
+
+/** Replaces only the agent's program, also with an older one. */
+export async function putAgent(cluster: OpenCluster, name: string, program: string): Promise<void> {
+  const command = ['sudo', 'sh', '-c', `cat > ${AGENT_PATH} && systemctl restart ${UNITS.agent}`];
+  const node = await cluster.operator.nodes.connect(cluster.id, name);
+  await runCommand(node, command, { stdin: program }).finally(() => node.dispose());
+  await eventuallyInCloud(async () => assert.ok((await assertRunsAgent(cluster, name, program)).hasQuorum), SETTLE_MS);
 }
 
 /** Runs Update Nodes for all nodes or for one, while visitors use the site. A failed visit rejects only `visits`. */

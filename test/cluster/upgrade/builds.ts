@@ -15,8 +15,9 @@ export const VERSION_0_4 = '6ce43d04';
 export const VERSION_0_5 = '04aefc69';
 export const VERSION_0_6 = 'e94932b0';
 export const VERSION_0_7 = '2c8aa64e';
-/** Version 0.8.0. Change this after every release, and give the former one a place in chain.test.ts. */
-export const LAST_RELEASE = '824047bc';
+export const VERSION_0_8 = '824047bc';
+/** Version 0.9.0. Change this after every release, and give the former one a place in chain.test.ts. */
+export const LAST_RELEASE = '08efec19';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

@@ -3,6 +3,7 @@
  * each node from another release. The nodes are droplets, because a cluster on this computer has no access keys.
  */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
@@ -13,10 +14,11 @@ import { startDigitalOcean, type DigitalOcean } from '../rig/digitalOcean';
 import { eventually, eventuallyInCloud } from '../rig/eventually';
 import { redisUrlOf, valkeyCli, waitForRedis } from '../rig/redis';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
+import { stage } from '../rig/stage';
 import { runSteps } from '../rig/steps.mjs';
 import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
-import { assertRunsAgent, assertUpkeep, SETTLE_MS, updateUnderRequests } from './agents';
+import { assertRunsAgent, assertUpkeep, putAgent, SETTLE_MS, updateUnderRequests } from './agents';
 import {
   buildRelease,
   FIRST_WITH_REDIS,
@@ -29,6 +31,7 @@ import {
   VERSION_0_5,
   VERSION_0_6,
   VERSION_0_7,
+  VERSION_0_8,
 } from './builds';
 import { backUpNotes, raiseAlert, SITE, siteWith } from './site';
 import { assertDeployFollowsPlan, storePlan, type PlannedApp } from './storedPlan';
@@ -90,6 +93,16 @@ async function keepStoringFiles(cluster: OpenCluster, story: TestContext): Promi
   };
 }
 
+/** The owner can read and save what she has, and any change offers the update. */
+async function assertOnlyReads({ operator, id }: OpenCluster): Promise<void> {
+  await operator.apps.readLogs(id, SITE, 10, signal);
+  await operator.ask(id, 'databases', 'backUpNow', {}, context);
+  const file = `${stage.folder}/${Date.now()}.dump`;
+  await operator.backups.download(id, SITE, file, context);
+  assert.match(await readFile(file, 'latin1'), /^PGDMP/);
+  await assert.rejects(deploy({ operator, id }, SITE, siteWith()), { remedy: 'updateAgents' });
+}
+
 it('A cluster that has lived through every older release', needsRelease(RELEASE), async (story) => {
   const [rig, s3] = await Promise.all([startDigitalOcean(), mountBackupPrograms().then(startS3Server)]);
   const install = computersOf(rig, story);
@@ -137,16 +150,14 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
     assert.equal(database?.backups?.url, bucket.url);
     assert.equal(alerts?.format, 'json');
     assert.equal(await operator.backups.readPassphrase(id), bucket.passphrase);
-    const search = { since: Date.now() - 60_000, until: Date.now(), text: '', lines: 10 };
-    await assert.rejects(operator.apps.searchLogs(id, SITE, search, context), { remedy: 'updateNodes' });
-    assert.match(await inSite('chmod 755 /data'), /not permitted/);
+    await assertOnlyReads(cluster);
     await listStored();
   });
 
   // The primary of Redis goes first, so that all agents are still those that could take it back.
   const { primary, replicas } = await waitForRedis(cluster, SITE);
   const order = [primary, ...replicas];
-  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_7];
+  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_8];
   let planned: PlannedApp | undefined;
 
   /** The nodes that are not updated yet get the agent of the release. */
@@ -156,15 +167,23 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
       await colleague.repairs.restore(id, context);
       for (const name of updated) await assertRunsAgent(cluster, name, await readAgent('dist'));
       await Promise.all([waitForDatabase(cluster), waitForRedis(cluster, SITE)]);
-      if (release === VERSION_0_6) planned = await storePlan(openCluster(colleague, id));
+      if (release !== VERSION_0_6) return;
+      // Today's agents refuse a deploy of that version, so they make way for a moment.
+      for (const name of updated) await putAgent(cluster, name, await readAgent(await buildRelease(release)));
+      planned = await storePlan(openCluster(colleague, id));
+      for (const name of updated) await putAgent(cluster, name, await readAgent('dist'));
+      await Promise.all([waitForDatabase(cluster), waitForRedis(cluster, SITE)]);
     });
 
   for (const [index, release] of releases.entries()) {
     const name = order[index] ?? assert.fail();
-    // There are more releases than nodes, so the last node lives through three.
-    if (release === VERSION_0_7)
-      for (const earlier of [VERSION_0_5, VERSION_0_6]) await repairWith(earlier, order.slice(0, index));
+    // There are more releases than nodes, so the last node lives through four.
+    if (release === VERSION_0_8)
+      for (const earlier of [VERSION_0_5, VERSION_0_6, VERSION_0_7]) await repairWith(earlier, order.slice(0, index));
     if (release !== FIRST_WITH_REDIS) await repairWith(release, order.slice(0, index));
+
+    if (release === VERSION_0_8)
+      await story.test(`saves data and refuses a deploy while one node has ${release}`, () => assertOnlyReads(cluster));
 
     await story.test(`updates a node of ${release} with no failed request`, async () => {
       await assertRunsAgent(cluster, name, await readAgent(await buildRelease(release)));
@@ -236,9 +255,13 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
       },
     },
     colleague: {
-      title: 'lets a colleague with the last release deploy under their name, until that key is revoked',
+      title:
+        'asks a colleague to update the extension, and then lets them deploy under their name until that key is revoked',
       async run() {
-        const colleague = await install('colleague', LAST_RELEASE);
+        const outdated = await install('colleague', LAST_RELEASE);
+        await outdated.apps.readLogs(id, SITE, 10, signal);
+        await assert.rejects(deploy({ operator: outdated, id }, 'blog', siteOf('first')), /Update the extension/);
+        const colleague = await install('colleague');
         await deploy({ operator: colleague, id }, 'blog', siteOf('first'));
         assert.equal((await operator.apps.readDetails(id, 'blog', signal)).releases[0]?.by, 'Colleague');
         await operator.keys.revoke(id, 'Colleague', context);

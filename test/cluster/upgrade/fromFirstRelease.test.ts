@@ -1,21 +1,25 @@
 /** A cluster of release 0.2.0 is updated step by step, so that agents of different versions work side by side. */
 import assert from 'node:assert/strict';
+import { EventEmitter, once } from 'node:events';
 import { it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { APPS_SLICE } from '../../../src/agent/limits/groups';
 import { DAEMON_JSON } from '../../../src/agent/setup/nodeFiles';
-import { AGENT_PATH, UNITS, VERSION } from '../../../src/protocol';
+import { STREAM_COMMAND, UNITS, VERSION } from '../../../src/protocol';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
-import { callAgent, readStatus, readStatusInQuorum, runStream } from '../../../src/platforms/swarm/client';
+import { callAgent, readStatus, runStream } from '../../../src/platforms/swarm/client';
 import { assertCertificatesLast } from '../setup/certificates';
 import { underRequests } from '../setup/underRequests';
+import { onMessage } from '../../onMessage';
+import { startReceiver } from '../../webhookReceiver';
 import { deploy } from '../apps/apps';
 import { createRepository, remoteAt } from '../git/userGit';
 import { eventually } from '../rig/eventually';
+import { INTERNET } from '../rig/stage';
 import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
-import { assertRunsAgent, assertUpkeep, SETTLE_MS } from './agents';
+import { assertRunsAgent, assertUpkeep, putAgent, SETTLE_MS } from './agents';
 import { buildNextAgent, buildRelease, needsRelease, readAgent, RELEASE } from './builds';
 
 const { signal } = context;
@@ -70,11 +74,6 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
   async function assertServes(page: string): Promise<void> {
     for (const { name, publicAddress = '' } of nodes) assert.equal(await visitNode(publicAddress, DOMAIN), page, name);
   }
-  async function putAgent(name: string, program: string): Promise<void> {
-    const command = ['sudo', 'sh', '-c', `cat > ${AGENT_PATH} && systemctl restart ${UNITS.agent}`];
-    await through(name, (node) => runCommand(node, command, { stdin: program }));
-    await eventually(() => through(name, readStatusInQuorum), SETTLE_MS);
-  }
   /** When the old leader has removed a service that belongs to no app, its clean-up has seen every record. */
   async function waitForOldLeader(): Promise<void> {
     const service = (...words: string[]) => cluster.onNode(leader, 'docker', 'service', ...words);
@@ -91,8 +90,9 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
     assert.equal((await operator.git.listKeys(id, signal)).length, 1);
     await assertServes('one hello');
     await assertCertificatesLast(cluster, 90);
+    await operator.apps.readLogs(id, 'site', 10, signal);
     await assert.rejects(operator.apps.setSettings(id, 'site', { compression: true }, context), {
-      remedy: 'updateNodes',
+      remedy: 'updateAgents',
     });
   });
 
@@ -118,41 +118,67 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
     const input = { app: 'site', settings: { compression: true } };
     await assert.rejects(
       through(first.name, (node) => runStream(node, 'setSettings', input, { signal })),
-      { remedy: 'updateNodes', message: new RegExp(leader) },
+      { remedy: 'updateAgents', message: new RegExp(leader) },
     );
   });
 
-  await story.test('takes a git push at the new agent, and the old leader removes nothing', async () => {
+  await story.test('refuses a git push at the new agent, and the old leader removes nothing', async () => {
     await commit('two');
     const remote = remoteAt({ address: first.publicAddress ?? '' }, 'site');
-    assert.match(await repository.git('push', remote, 'main'), /exit 0$/);
+    assert.match(
+      await repository.git('push', remote, 'main'),
+      /A push needs a newer agent[^]*Repair Cluster[^]*exit 1$/,
+    );
     await waitForOldLeader();
-    await assertServes('two hello');
+    await assertServes('one hello');
   });
 
-  await story.test('gets new agents from Repair Cluster, which restarts neither Docker nor a router', async () => {
-    const pids = await readPids();
-    // On the updated node, a reformatted file must not count as a change.
-    await cluster.onNode(
-      first.name,
-      'sudo',
-      'sh',
-      '-c',
-      `sed -i 's/^ *//' ${DAEMON_JSON}; systemctl stop ${UNITS.agent}`,
-    );
-    // Repair Cluster also renews the proxy in front of a local cluster, which takes a moment.
-    await underRequests(cluster, (report) => operator.repairs.restore(id, { signal, report }), { onlyRouters: true });
-    await operator.clusters.resume(id, context);
-    assert.deepEqual(await readPids(), pids);
-    await assertUpkeep(cluster, (name) => (name === first.name ? undefined : { areSettingsDue: true }));
-  });
+  await story.test(
+    'gets new agents from Repair Cluster, which waits for a push and restarts neither Docker nor a router',
+    async (t) => {
+      const pids = await readPids();
+      // The build lasts until the repair says that it waits.
+      const events = new EventEmitter();
+      const [isBuilding, isWaiting] = [once(events, 'building'), once(events, 'waiting')];
+      const { origin } = await startReceiver(t, INTERNET, (reply) => {
+        events.emit('building');
+        void isWaiting.then(() => reply.end());
+      });
+      await repository.commitFiles({ Dockerfile: `${dockerfileOf('two')}RUN busybox wget -qO- ${origin}\n` });
+      const address = nodes.find(({ name }) => name === leader)?.publicAddress ?? '';
+      const push = repository.git('push', remoteAt({ address }, 'site'), 'main');
+      assert.deepEqual(await Promise.race([isBuilding, push]), []);
+      // On the updated node, a reformatted file must not count as a change.
+      await cluster.onNode(
+        first.name,
+        'sudo',
+        'sh',
+        '-c',
+        `sed -i 's/^ *//' ${DAEMON_JSON}; systemctl stop ${UNITS.agent}`,
+      );
+      // Repair Cluster also renews the proxy in front of a local cluster, which takes a moment.
+      const report = onMessage((text) => text.includes('Waiting for the deploy of site') && events.emit('waiting'));
+      const repair = () => operator.repairs.restore(id, { signal, report });
+      await underRequests(cluster, repair, { onlyRouters: true }).finally(() => events.emit('waiting'));
+      assert.match(await push, /exit 0$/);
+      await assertServes('two hello');
+      await operator.clusters.resume(id, context);
+      assert.deepEqual(await readPids(), pids);
+      await assertUpkeep(cluster, (name) => (name === first.name ? undefined : { areSettingsDue: true }));
+    },
+  );
 
   await story.test('keeps settings and trusted proxies when the old agent returns to the leader', async () => {
     await operator.apps.setSettings(id, 'site', { compression: true }, context);
     await operator.apps.setTrustedProxies(id, PROXIES, context);
-    await putAgent(leader, await readAgent(dist));
+    await putAgent(cluster, leader, await readAgent(dist));
     // These make the old agent write both records.
-    await through(leader, (node) => runStream(node, 'scale', { app: 'site', counts: { web: 2 } }, { signal }));
+    const scale = { version: 1, oldestAgent: 1, name: 'scale', input: { app: 'site', counts: { web: 2 } } };
+    const stdin = `${JSON.stringify(scale)}\n`;
+    assert.match(
+      await through(leader, (node) => runCommand(node, STREAM_COMMAND, { stdin, timeoutMs: 180_000 })),
+      /"done"/,
+    );
     await through(leader, (node) => callAgent(node, 'setClusterDomain', { domain: 'localhost' }));
     await waitForOldLeader();
 
@@ -205,7 +231,7 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
   }
 
   await story.test('keeps a newer agent, whether it runs or not, and starts its parts', async () => {
-    await Promise.all([first, second].map(({ name }) => putAgent(name, nextAgent)));
+    await Promise.all([first, second].map(({ name }) => putAgent(cluster, name, nextAgent)));
     await cluster.onNode(first.name, 'sudo', 'systemctl', 'stop', UNITS.agent);
     await cluster.onNode(second.name, 'sudo', 'systemctl', 'stop', UNITS.registry);
     await operator.repairs.restore(id, context);

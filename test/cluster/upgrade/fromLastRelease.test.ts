@@ -5,9 +5,10 @@ import type { AppRecord } from '../../../src/agent/cluster/records';
 import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
 import type { Bucket } from '../../../src/core/model/backups';
 import type { Operator } from '../../../src/core/operator';
+import { movesData } from '../../../src/platforms/swarm/setup/waitForIdle';
 import { deploy, siteOf } from '../apps/apps';
 import { deployGallery, GALLERY, startUploads } from '../observers/uploads';
-import { deletingData } from '../rig/database';
+import { deletingData, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
 import { nodesOf } from '../rig/nodes';
@@ -74,6 +75,20 @@ async function assertReleases(cluster: OpenCluster): Promise<void> {
   await deploy(cluster, 'later', { ...siteOf('built'), counts: { web: 0 } });
   const { output } = await cluster.operator.apps.run(cluster.id, 'later', 'cat /www/index.html', context);
   assert.equal(output.trim(), 'built');
+}
+
+async function assertBackupIsSeen(cluster: OpenCluster): Promise<void> {
+  const { operator, id } = cluster;
+  const node = await operator.nodes.connect(id, (await waitForDatabase(cluster)).primary);
+  const backup = { hasEnded: false, wasSeen: false };
+  const ended = operator.ask(id, 'databases', 'backUpNow', {}, context).finally(() => (backup.hasEnded = true));
+  try {
+    while (!backup.hasEnded && !backup.wasSeen) backup.wasSeen = await movesData(node, context.signal);
+    await ended;
+    assert.ok(backup.wasSeen);
+  } finally {
+    node.dispose();
+  }
 }
 
 /** The gallery prints only when it starts, so its lines are from before `since`. */
@@ -155,6 +170,9 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
   );
   await story.test('releases an app with the old agents', () => assertReleases(cluster));
   await story.test('shows the requests and logs of the old agents', () => assertHasTraffic(cluster, openedAt));
+  await story.test('sees a backup that an old agent takes, so that an update can wait for it', () =>
+    assertBackupIsSeen(cluster),
+  );
   await uploads.waitForMore(openedAt - 1);
 
   const updateBegan = Date.now();

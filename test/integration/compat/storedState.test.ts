@@ -28,6 +28,7 @@ const STORED = {
   e94932b0: 'deis-p48xq',
   '2c8aa64e': 'deis-ks8nb',
   '824047bc': 'deis-u9x28',
+  '08efec19': 'deis-tqgdu',
 };
 /** The archives of the later versions also hold an administrator, an app, its history and an access file. */
 const WITHOUT_APPS = ['1580104', '3ca45e4'];

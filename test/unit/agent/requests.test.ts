@@ -51,9 +51,9 @@ describe('A request to the agent', () => {
   it('says which side is too old; status is served to both', () => {
     const line = (name: string, version: number, oldestAgent: number) =>
       JSON.stringify({ name, version, oldestAgent, input: {} });
-    assert.throws(() => parseRequest(line('apps', 8, 1), CALLS), /Update the extension/);
+    assert.throws(() => parseRequest(line('leave', 2, 1), CALLS), /Update the extension/);
     assert.throws(() => parseRequest(line('disableHttps', 9, 1), CALLS), /Update the extension/);
-    assert.equal(parseRequest(line('apps', 9, 1), CALLS).name, 'apps');
+    assert.equal(parseRequest(line('apps', 3, 1), CALLS).name, 'apps');
     assert.throws(() => parseRequest(line('apps', 99, VERSION + 1), CALLS), {
       code: 'incompatible',
       message: /agent is too old/,

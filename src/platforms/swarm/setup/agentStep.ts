@@ -1,18 +1,21 @@
 import * as v from 'valibot';
-import { installCommand, UPLOAD_COMMAND } from '../../../protocol';
+import { installCommand, OLDEST_AGENT, UPLOAD_COMMAND } from '../../../protocol';
 import { BEFORE_REBOOT } from '../../../protocol/upkeep';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, ignoring } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
 import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
+import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import { failedWith, readStatus, runProgram } from '../client';
 import { chooseAgent, isOutdated } from './chooseAgent';
 import { founderOf, startSwarm } from './swarmStep';
+import { waitForIdle } from './waitForIdle';
 
 const UPLOAD_MS = 2 * 60_000;
 /** Packages may be missing, and Docker may have to start. */
 const INSTALL_MS = 5 * 60_000;
+const SETTLE_MS = 15_000;
 
 /** Puts the agent that belongs on the node beside the installed one. */
 export async function uploadAgent(run: Run, name: string): Promise<void> {
@@ -30,6 +33,7 @@ export async function installAgent(run: Run, name: string, { willReboot = false 
   const command = ['flock', '/run/lock/deis-install', ...installCommand(privateAddress, login?.user)];
   if (willReboot) command.push(BEFORE_REBOOT);
   await uploadAgent(run, name);
+  if (run.journal.data.isFormed === true) await waitForIdle(run, name);
   const options = { signal: run.signal, timeoutMs: INSTALL_MS };
   await withNode(run, name, (node) => runProgram(node, command, v.unknown(), options)).catch((error: unknown) => {
     if (!failedWith(error, 'failed', 'invalidInput', 'diskFull')) throw error;
@@ -47,6 +51,19 @@ const findNodesToInstall = (run: Run): Promise<string[]> =>
     const isWhole = Object.values(status.parts).every(Boolean) && (status.upkeep?.missingPackages ?? []).length === 0;
     return isWhole && !(await isOutdated(status));
   });
+
+/** The agents need a moment to learn each other's new version. Until then, they would refuse the command that the user repeats. */
+async function waitUntilKnown(run: Run, names: readonly string[]): Promise<void> {
+  const addresses = names.map((name) => nodeNamed(run, name).privateAddress);
+  const knowsAll = (name: string) =>
+    withNode(run, name, async (node) =>
+      (await readStatus(node, run.signal)).members.every(
+        ({ address, agentVersion = 1 }) => agentVersion >= OLDEST_AGENT || !addresses.includes(address),
+      ),
+    );
+  const isKnown = async (): Promise<boolean> => (await Promise.all(names.map(knowsAll))).every(Boolean);
+  await waitFor(run, isKnown, { timeoutMs: SETTLE_MS, message: '' }).catch(ignoring('timedOut'));
+}
 
 /**
  * Local nodes share one processor, which would be idle while a new swarm issues its certificates. So the founder starts the swarm while
@@ -80,6 +97,7 @@ export const agentStep: Step = {
     if (run.journal.data.isFormed === true) {
       // One at a time, so that the others keep the quorum and serve the apps.
       for (const name of names) await install(name);
+      await waitUntilKnown(run, names);
       return;
     }
     const isNewLocalCluster =

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { UPLOAD_PATH } from '../../../protocol';
 import { HANDOVER_VERSION } from '../../../protocol/redis';
-import { Misfits, TURN, UPDATE_UNIT } from '../../../protocol/upkeep';
+import { Misfits, UPDATE_UNIT } from '../../../protocol/upkeep';
 import { commandFailed } from '../../../core/model/errors';
 import type { Misfit } from '../../../core/model/misfits';
 import { exitFailure } from '../../../core/ssh/command';
@@ -10,7 +10,7 @@ import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { NodeUpdates } from '../../../core/ports/nodes';
 import type { Run } from '../../../core/ports/step';
-import { callCluster, readStatus, runProgram } from '../client';
+import { readStatus, runProgram } from '../client';
 import { readDatabase, waitForCopies } from '../database/serverSteps';
 import { rememberRedisCopies } from '../redis/nodeChanges';
 import { installAgent, uploadAgent } from '../setup/agentStep';
@@ -40,17 +40,10 @@ async function updateAgent(run: Run, name: string): Promise<void> {
   await waitUntilServing(run, name);
 }
 
-/** The node's own agent hands a Redis over. Its restart would end a change of an app, so that is awaited, as a drain does. */
+/** The node's own agent hands a Redis over. */
 async function prepareHandover(run: Run, name: string): Promise<void> {
   const { agent, redis = [] } = await readNodeStatus(run, name);
-  if (redis.length === 0 || agent.version >= HANDOVER_VERSION) return;
-  const isIdle = async (): Promise<boolean> =>
-    (await callCluster(run, 'apps', {})).apps.every(({ busyWith }) => busyWith === undefined);
-  await waitFor(run, isIdle, {
-    timeoutMs: TURN.drainMs,
-    message: `An app is still being changed, so ${name} was not updated. ${tryAgain(run)}`,
-  });
-  await updateAgent(run, name);
+  if (redis.length > 0 && agent.version < HANDOVER_VERSION) await updateAgent(run, name);
 }
 
 export const swarmUpdates: NodeUpdates = {

@@ -2,6 +2,9 @@ import path from 'node:path';
 import { invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
 
+/** Every command accepts it, because many replace processes or take nodes down on the way. */
+const ERASE_DATA = 'eraseData';
+
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
  */
@@ -10,7 +13,7 @@ export class Arguments {
 
   /** Rejects unknown names: a misspelled argument would silently use its default. */
   allow(...names: string[]): this {
-    const unknown = Object.keys(this.values).filter((name) => !names.includes(name));
+    const unknown = Object.keys(this.values).filter((name) => !names.includes(name) && name !== ERASE_DATA);
     if (unknown.length > 0) {
       throw invalidInput(`Unknown argument ${joinNames(unknown)}. Valid arguments: ${names.join(', ') || 'none'}.`);
     }
@@ -92,6 +95,11 @@ export class Arguments {
     if (this.values['confirmed'] !== true) {
       throw invalidInput(`${action} needs "confirmed": true, because calls from programs show no confirmation dialog.`);
     }
+  }
+
+  /** Whether the command may erase the data that processes are known to have on their disks. */
+  erasesData(): boolean {
+    return this.boolean(ERASE_DATA, false);
   }
 
   #describeActual(value: unknown): string {

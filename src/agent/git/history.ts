@@ -17,6 +17,8 @@ export const PushHistory = v.object({
   isSubtree: v.optional(v.boolean()),
   /** The push has `-o force`. */
   isForced: v.boolean(),
+  /** The push has `-o erase-data`. */
+  erasesData: v.optional(v.boolean()),
 });
 export type PushHistory = v.InferOutput<typeof PushHistory>;
 
@@ -45,5 +47,12 @@ export async function readHistory(
     if ((await runProgram(['git', `--git-dir=${repository}`, 'merge-base', '--is-ancestor', other, commit])) === 0)
       ancestors.push(other);
   const head = await readHead(repository, commit);
-  return { head, ancestors, isShallow: isShallowPush(), isForced: readPushOptions().includes('force') };
+  const options = readPushOptions();
+  return {
+    head,
+    ancestors,
+    isShallow: isShallowPush(),
+    isForced: options.includes('force'),
+    erasesData: options.includes('erase-data'),
+  };
 }

@@ -1,22 +1,12 @@
 /** A terminal command asks for no confirmation. So a change that would lose data is refused, unless it has --force. */
-import { unchecked } from '../../core/model/checks';
-import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
+import type { DiskLoss } from '../../core/model/diskLoss';
 import { joinNames } from '../../core/model/format';
 import { leadsToData } from '../../core/model/dataValues';
-import { checkApp } from '../checks/checkApps';
-import { warningsOf } from '../checks/warnings';
+import { findDiskLoss } from '../checks/diskLoss';
 import { AgentError } from '../errors';
-import { fallBackTo } from '../system/unexpected';
 import type { Operation } from './operation';
 
 type Config = Readonly<Record<string, string>>;
-
-async function findDiskLoss({ agent, app }: Operation, change: DiskLoss['change']): Promise<DiskLoss | undefined> {
-  if (Object.values(app.scale).every((count) => count === 0)) return undefined;
-  const failed = [...warningsOf(app), unchecked('the cluster did not answer')];
-  const found = await checkApp(agent, { app: app.name, moment: 'beforeDeploy' }).catch(fallBackTo(failed));
-  return lossOf(app.name, change, found);
-}
 
 function describeLostDatabases(app: string, now: Config, next: Config): string[] {
   const names = Object.entries(now).flatMap(([name, value]) =>
@@ -36,8 +26,8 @@ interface Guarded {
 
 /** For a change that stops or replaces processes. One refusal names all that --force would allow. @throws AgentError invalidInput */
 export async function guardData(operation: Operation, { change, force, values }: Guarded): Promise<void> {
-  const { app, stream } = operation;
-  const loss = await findDiskLoss(operation, change);
+  const { agent, app, stream } = operation;
+  const loss = await findDiskLoss(agent, app, change);
   const databases = values === undefined ? [] : describeLostDatabases(app.name, values.now, values.next);
   const harms = [...databases, ...(loss?.hasData === true ? [loss.text] : [])];
   if (harms.length > 0 && !force)

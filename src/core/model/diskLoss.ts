@@ -2,6 +2,7 @@
 import type { App, ConfigChanges } from './apps';
 import type { AppSettings } from './appSettings';
 import { isAboutData, withoutDismissed, type AppWarning } from './checks';
+import { invalidInput } from './errors';
 import { joinNames } from './format';
 import type { ClusterSnapshot } from './snapshot';
 
@@ -21,7 +22,7 @@ export interface DiskLoss {
   readonly text: string;
 }
 
-/** A user is asked, and false cancels the change. A program notes the loss, and goes on. */
+/** A user is asked, and false cancels the change. A program gets `requireOrder`. */
 export type MayErase = (loss: DiskLoss) => Promise<boolean>;
 
 function nameData({ kind, subject }: AppWarning): string {
@@ -41,19 +42,43 @@ export function lossOf(app: string, change: DiskLoss['change'], warnings: readon
   return { app, change, hasData, text: [first, ...doubts].join(' ') };
 }
 
-type WithWarnings = Pick<ClusterSnapshot, 'appWarnings'>;
+const HOW_TO_KEEP = "To keep that data, click the warning under the app's row in VS Code, and copy it.";
+const ORDER_OF_PROGRAM = 'pass "eraseData": true';
 
-/** For the result of a command that takes nodes down. It goes by the known warnings, which don't say on which node the data is. */
-export function warnOfDataOnNodes({ appWarnings = [] }: WithWarnings): { warning: string } | undefined {
-  const apps = [...new Set(appWarnings.filter(isAboutData).map(({ app }) => app))];
-  if (apps.length === 0) return undefined;
-  return {
-    warning: `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database, JSON data or uploads on the disks of processes. A node that goes down erases those of its processes.`,
-  };
+/** For a program or a push, which can't be asked. `order` says how to allow the loss. */
+export const describeRefusal = ({ app, text }: DiskLoss, order: string): string =>
+  `${text} So ${app} keeps running as it is. ${HOW_TO_KEEP} To erase it, ${order}.`;
+
+/** If the nodes can't tell and no data is known, a program's change goes on. @throws ClusterError invalidInput */
+export function requireOrder(loss: DiskLoss, erasesData: boolean): void {
+  if (loss.hasData && !erasesData) throw invalidInput(describeRefusal(loss, ORDER_OF_PROGRAM));
 }
 
-/** The same for the question before nodes go down. */
+type WithWarnings = Pick<ClusterSnapshot, 'appWarnings' | 'processes'>;
+
+/** The known warnings don't say which process has the data, so any that runs on `node` may. Without `node`, all nodes go down. */
+function describeAppsWithData({ appWarnings = [], processes = [] }: WithWarnings, node?: string): string | undefined {
+  const runsThere = (app: string): boolean =>
+    node === undefined || processes.some((each) => each.app === app && each.node === node && !each.isStale);
+  const apps = [...new Set(appWarnings.filter(isAboutData).map(({ app }) => app))].filter(runsThere);
+  if (apps.length === 0) return undefined;
+  return `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database, JSON data or uploads on the disks of processes. A node that goes down erases those of its processes.`;
+}
+
+/** `requireOrder` for a command that takes nodes down. It gives the warning for its result. @throws ClusterError invalidInput */
+export function requireOrderOnNodes(
+  cluster: WithWarnings,
+  node: string | undefined,
+  erasesData: boolean,
+): { warning: string } | undefined {
+  const warning = describeAppsWithData(cluster, node);
+  if (warning === undefined) return undefined;
+  if (erasesData) return { warning };
+  throw invalidInput(`${warning} So nothing was changed. ${HOW_TO_KEEP} To erase it, ${ORDER_OF_PROGRAM}.`);
+}
+
+/** For the question before nodes go down. */
 export function describeDataOnNodes(cluster: WithWarnings): string[] {
-  const found = warnOfDataOnNodes(cluster);
-  return found ? [`${found.warning} To copy them first, cancel and click the warning under the app's row.`] : [];
+  const found = describeAppsWithData(cluster);
+  return found === undefined ? [] : [`${found} To copy them first, cancel and click the warning under the app's row.`];
 }

@@ -1,8 +1,10 @@
 /** Lets the user keep the databases and uploads that a change would erase. */
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
-import type { MayErase } from '../../core/model/diskLoss';
+import { hasAbility } from '../../core/model/abilities';
+import { requireOrder, requireOrderOnNodes, type DiskLoss, type MayErase } from '../../core/model/diskLoss';
 import type { OperationContext } from '../../core/model/requests';
+import type { Arguments } from '../arguments';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
 import { withProgress } from '../progress';
@@ -53,23 +55,41 @@ export const askToErase =
     }
   };
 
-/** For a program, which goes on. */
-export const noteLossIn =
-  (warnings: string[]): MayErase =>
-  ({ text }) => {
-    warnings.push(text);
+/** For a program, which gets the loss in `warnings` unless it is refused. */
+export const eraseOnOrder =
+  (args: Arguments, warnings: string[]): MayErase =>
+  (loss) => {
+    requireOrder(loss, args.erasesData());
+    warnings.push(loss.text);
     return Promise.resolve(true);
   };
 
-/** `withProgress` for a change that may replace processes. A user is asked about their data, and a program gets it as this result. */
+/** The arguments of a coding agent's change, whose confirmation has named these losses. */
+export const orderFor = (losses: readonly DiskLoss[]): { eraseData: true } | undefined =>
+  losses.some(({ hasData }) => hasData) ? { eraseData: true } : undefined;
+
+/** Call it before `node` goes down, or all nodes. A user has read about the data in the command's own question. */
+export async function guardNodes(
+  call: Call,
+  { core, cluster }: Where,
+  node?: string,
+): Promise<{ warning: string } | undefined> {
+  if (call.by === 'user' || !hasAbility(cluster, 'checks')) return undefined;
+  // Nothing is polled while the Clusters view is hidden.
+  await core.refresh(cluster.id);
+  const current = core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
+  return requireOrderOnNodes(current, node, call.args.erasesData());
+}
+
+/** `withProgress` for a change that may replace processes. A user is asked about their data, and a program that has ordered the loss gets it as this result. */
 export async function withDataGuard(
-  { by }: Pick<Call, 'by'>,
+  call: Call,
   where: Where,
   title: string,
   change: (context: OperationContext) => Promise<unknown>,
 ): Promise<{ warning: string } | undefined> {
   const warnings: string[] = [];
-  const mayErase = by === 'user' ? askToErase(where) : noteLossIn(warnings);
+  const mayErase = call.by === 'user' ? askToErase(where) : eraseOnOrder(call.args, warnings);
   await withProgress(title, (context) => change({ ...context, mayErase }));
   return warnings.length === 0 ? undefined : { warning: warnings.join(' ') };
 }

@@ -18,7 +18,8 @@ import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/outage';
 import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 const SCALE = 'Scale First';
 
@@ -34,6 +35,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   const core = await operator.get();
   const request = fromProgram ?? (await askForRequest(core, cluster));
   if (request === undefined) return undefined;
+  const erased = await guardNodes(call, { core, cluster });
 
   let report: DrillReport;
   try {
@@ -49,7 +51,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   if (call.by === 'user') {
     void offerToSave(cluster, report).catch((error: unknown) => reportError(error, log));
   }
-  return { ...report, ...warnOfDataOnNodes(cluster) };
+  return { ...report, ...erased };
 };
 
 /** The user cancelled, and all nodes are on again. */

@@ -8,7 +8,7 @@ import { readApp } from './appFolder';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { askForKey } from '../backups/askForBucket';
-import { askToErase, noteLossIn, type GuardedApp } from '../calls/keepData';
+import { askToErase, eraseOnOrder, type GuardedApp } from '../calls/keepData';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -31,7 +31,7 @@ export const addFolder = appCommand(
     const { args } = call;
     const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
     const erased: string[] = [];
-    const guarded = { ...found, mayErase: noteLossIn(erased) };
+    const guarded = { ...found, mayErase: eraseOnOrder(args, erased) };
     const { existing, warnings } = await add(guarded, {
       ...request,
       storage: readStorage(args, found.cluster, folder),

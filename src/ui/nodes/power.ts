@@ -12,7 +12,8 @@ import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
 import { confirmLoss } from '../confirmLoss';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */
@@ -95,6 +96,7 @@ export function powerCommand(action: PowerVerb): Command {
       if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return undefined;
       decision = { breakQuorum: forecast.breaksQuorum };
     }
+    const erased = action === 'power_on' ? undefined : await guardNodes(call, { core, cluster }, node.name);
     try {
       await withProgress(
         `${progress} ${node.name}`,
@@ -111,7 +113,7 @@ export function powerCommand(action: PowerVerb): Command {
         node.name,
       );
     }
-    return action === 'power_on' ? undefined : warnOfDataOnNodes(cluster);
+    return erased;
   };
 }
 

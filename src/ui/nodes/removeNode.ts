@@ -6,7 +6,8 @@ import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 export const removeNode = nodeCommand(
   {
@@ -36,11 +37,12 @@ export const removeNode = nodeCommand(
       const title = `Remove ${node.name} from ${cluster.name}?`;
       if (!(await confirmChange({ cluster, forecast, title, button: 'Remove Node', sentences }))) return undefined;
     }
+    const erased = await guardNodes(call, { core, cluster }, node.name);
     const result = await withProgress(`Removing ${node.name}`, (context) =>
       members.remove(cluster.id, node.name, context),
     );
     if (call.by === 'user')
       void reportChange(`${node.name} is removed from ${cluster.name}.${describeLeftRecords(dns, cluster.id)}`, result);
-    return { ...result, ...warnOfDataOnNodes(cluster) };
+    return { ...result, ...erased };
   },
 );

@@ -6,7 +6,8 @@ import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../ser
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode = nodeCommand(
@@ -55,6 +56,7 @@ export const replaceNode = nodeCommand(
       const title = `Replace ${node.name} of ${cluster.name}?`;
       if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;
     }
+    const erased = await guardNodes(call, { core, cluster }, node.name);
     const result = await withProgress(`Replacing ${node.name}`, (context) =>
       members.replace(cluster.id, node.name, context, server),
     );
@@ -63,6 +65,6 @@ export const replaceNode = nodeCommand(
         `${node.name} is replaced and has rejoined ${cluster.software.consensus}.${describeLeftRecords(dns, cluster.id)}`,
         result,
       );
-    return { ...result, ...warnOfDataOnNodes(cluster) };
+    return { ...result, ...erased };
   },
 );

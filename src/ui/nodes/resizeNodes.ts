@@ -8,7 +8,8 @@ import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { count } from '../words';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 const DETAIL = [
   'One node at a time hands its processes to the others, shuts down and starts with the new size. Apps keep answering on the other nodes. ' +
@@ -54,8 +55,9 @@ export const resizeNodes = clusterCommand(
     const readOffers = () => withProgress('Reading the sizes', ({ signal }) => sizes.listSizes(id, signal));
     const size = call.by === 'program' ? call.args.string('size') : await askForSize(cluster, await readOffers());
     if (size === undefined) return undefined;
+    const erased = await guardNodes(call, { core, cluster });
     const resized = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));
     tell(call, `The nodes of ${name} now have the size ${size}.`);
-    return { cluster: resized, ...warnOfDataOnNodes(cluster) };
+    return { cluster: resized, ...erased };
   },
 );

@@ -12,7 +12,7 @@ import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 const OFF = 'Turn Off Weekly Reboots';
 const USUAL_HOUR = 3;
@@ -81,6 +81,6 @@ export const scheduleReboots = clusterCommand(
         ? `The nodes of ${name} no longer reboot by themselves.`
         : `The nodes of ${name} that have a reboot due will reboot every ${describeWindow(window)}.`,
     );
-    return window && warnOfDataOnNodes(cluster);
+    return undefined;
   },
 );

@@ -6,6 +6,7 @@ import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
 import { isGuardedFromTools } from '../../core/model/dataValues';
 import type { FoundApp } from '../calls/findApp';
+import { orderFor } from '../calls/keepData';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
 import { findApp, findLosses, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
@@ -60,10 +61,11 @@ export const setValues: Tool = async (call) => {
   // Equal values count too: otherwise the answer would confirm a guess.
   const replaced = entries.flatMap(([name]) => (Object.hasOwn(now, name) ? name : []));
   keepDatabases(app, now, replaced, 'Set App Configuration');
+  const losses = await findLosses(found, { kind: 'restart' }, call.signal);
   const set = async () => {
     // A first deploy may need its values beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
-    const args = { ...whereOf(found), ...skipOf(call), values: Object.fromEntries(entries) };
+    const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), values: Object.fromEntries(entries) };
     const names = joinNames(entries.map(([name]) => name));
     return {
       said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`,
@@ -79,7 +81,7 @@ export const setValues: Tool = async (call) => {
           ? 'The app does not exist yet, so it is created.'
           : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${describeReleaseCommand(call)}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
-      losses: await findLosses(found, { kind: 'restart' }, call.signal),
+      losses,
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
   };
@@ -91,11 +93,11 @@ export const scale: Tool = async (call) => {
   const lines = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   for (const type of Object.keys(processes)) refuse(found.core.apps.rulesOf(found.cluster.id).processTypeProblem(type));
   const offline = processes['web'] === 0 ? ' **The app will answer no requests.**' : '';
+  const losses = await findLosses(found, { kind: 'scale', processes }, call.signal);
   const change = async () => {
-    const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), processes });
+    const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), ...orderFor(losses), processes });
     return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.`, output };
   };
-  const losses = await findLosses(found, { kind: 'scale', processes }, call.signal);
   return {
     confirmation: { app: found, verb: 'Scale', effect: `It gets these numbers of processes.${offline}`, lines, losses },
     run: () => hidingValues(found, call.signal, change),
@@ -115,8 +117,10 @@ export const rollBack: Tool = async (call) => {
   const { changed, added } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
+  const losses = await findLosses(found, { kind: 'restart' }, call.signal);
   const change = async () => {
-    const output = await outputOf(call, 'deis.app.rollBack', { ...whereOf(found), ...skipOf(call), release });
+    const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), release };
+    const output = await outputOf(call, 'deis.app.rollBack', args);
     return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.`, output };
   };
   return {
@@ -124,7 +128,7 @@ export const rollBack: Tool = async (call) => {
       app: found,
       verb: 'Roll back',
       effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}${sentence('This brings back', added)} No migration is undone. ${describeReleaseCommand(call)}`,
-      losses: await findLosses(found, { kind: 'restart' }, call.signal),
+      losses,
     },
     run: () => hidingValues(found, call.signal, change),
   };

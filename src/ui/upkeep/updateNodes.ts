@@ -4,7 +4,8 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { guardNodes } from '../calls/keepData';
 
 const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
@@ -51,6 +52,7 @@ export const updateNodes = clusterCommand(
     const detail = [DETAIL, ...(hasOldAgent ? [LOCKS_OUT] : []), ...describeDataOnNodes(cluster)].join('\n\n');
     if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, detail, 'Update Nodes')))
       return undefined;
+    const erased = await guardNodes(call, { core, cluster }, only);
     const { updates } = core;
     const result = await withProgress(`Updating ${name}`, (context) =>
       updates.update(id, { ...context, confirmMisfits }, only),
@@ -58,6 +60,6 @@ export const updateNodes = clusterCommand(
     const gaps = describeGaps(result);
     if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
     else if (call.by === 'user') void showWarning(gaps.join(' '));
-    return { ...result, ...warnOfDataOnNodes(cluster) };
+    return { ...result, ...erased };
   },
 );

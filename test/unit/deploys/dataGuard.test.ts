@@ -1,8 +1,9 @@
-/** No change erases the SQLite database of an app without a question to a user, or a warning to a program. */
+/** No change erases the SQLite database of an app without a question to a user, or an order of a program or a push. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
+import { requireOrderOnNodes } from '../../../src/core/model/diskLoss';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { rollBack } from '../../../src/ui/apps/rollBack';
 import { scaleApp } from '../../../src/ui/apps/scale';
@@ -115,24 +116,64 @@ describe('The data on the disks of processes', () => {
     assert.equal(code(), 'new');
   });
 
-  it("is named in a program's result, but only by a change that ends processes", async (t) => {
+  it('stops a program without eraseData, but only at a change that ends processes', async (t) => {
     const { computer, code } = await withData(t);
     const warningOf = async (command: typeof setConfig, args: object) =>
       ((await computer.call(command, { app: 'shop', ...args })) as { warning?: string } | undefined)?.warning ?? '';
-    assert.match(textOf(await computer.deployAsProgram('shop', '', {})), ERASES);
+    async function assertNeedsOrder(command: typeof setConfig, args: object): Promise<void> {
+      await assert.rejects(warningOf(command, args), /shop\.db.*"eraseData": true/);
+      assert.match(await warningOf(command, { ...args, eraseData: true }), ERASES);
+    }
+    assert.match(textOf(await computer.deployAsProgram('shop', '', {}), 'error'), /shop\.db.*"eraseData": true/);
+    assert.equal(code(), 'old');
+    assert.match(textOf(await computer.deployAsProgram('shop', '', { eraseData: true })), ERASES);
     assert.equal(code(), 'new');
-    assert.match(await warningOf(rollBack, { release: 1 }), ERASES);
+    await assertNeedsOrder(rollBack, { release: 1 });
     assert.equal(code(), 'old');
 
-    assert.match(await warningOf(setConfig, { values: { A: 'b' } }), ERASES);
+    await assertNeedsOrder(setConfig, { values: { A: 'b' } });
     assert.equal(await warningOf(setConfig, { values: { A: 'b' } }), '');
-    assert.match(await warningOf(appSettings, { memoryMb: 200 }), ERASES);
+    await assertNeedsOrder(appSettings, { memoryMb: 200 });
     assert.equal(await warningOf(appSettings, { memoryMb: 200, compression: false }), '');
     assert.equal(await warningOf(scaleApp, { processes: { web: 4 } }), '');
-    assert.match(await warningOf(scaleApp, { processes: { web: 1 } }), ERASES);
+    await assertNeedsOrder(scaleApp, { processes: { web: 1 } });
   });
 
-  it('is named by a push once its build has passed', async (t) => {
+  it('does not stop a program if it is dismissed, or if nothing is known and the look fails', async (t) => {
+    const { cluster, computer, code } = await withData(t);
+    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
+    await computer.deployAsProgram('shop', '', {});
+    assert.equal(code(), 'new');
+
+    cluster.warnings = [];
+    computer.write({ code: 'newer' });
+    cluster.refuseOnce('checkApp', 'shop');
+    assert.match(textOf(await computer.deployAsProgram('shop', '', {})), /did not answer/);
+    assert.equal(code(), 'newer');
+  });
+
+  it('stops a program that takes its node down, but no other node', () => {
+    const process = { app: 'shop', release: 'v1', type: 'web', number: 1, state: 'running' } as const;
+    const processes = [
+      { ...process, node: 'deis-1', isStale: false },
+      { ...process, node: 'dead', isStale: true },
+    ];
+    const cluster = { appWarnings: [{ ...DATABASE, app: 'shop' }], processes };
+    for (const node of ['deis-1', undefined]) {
+      assert.throws(() => requireOrderOnNodes(cluster, node, false), /shop keeps .*"eraseData": true/);
+      assert.match(requireOrderOnNodes(cluster, node, true)?.warning ?? '', /shop keeps/);
+    }
+    for (const node of ['deis-2', 'dead']) assert.equal(requireOrderOnNodes(cluster, node, false), undefined);
+  });
+
+  it('stops Update Nodes for a program', async (t) => {
+    const computer = new Computer(t, await MemoryCluster.start(t));
+    const snapshot = { ...computer.core.snapshot(), appWarnings: [{ ...DATABASE, app: 'shop' }] };
+    Object.assign(computer.core, { snapshots: () => [snapshot] });
+    await assert.rejects(computer.call(updateNodes, { confirmed: true }), /shop keeps .*"eraseData": true/);
+  });
+
+  it('stops a push once its build has passed, unless it has -o erase-data', async (t) => {
     const { cluster, computer, code } = await withData(t);
     const [node] = cluster.nodes.nodes;
     node.report.containers = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 1, state: 'up' }];
@@ -141,6 +182,13 @@ describe('The data on the disks of processes', () => {
     computer.write({ [BROKEN]: '' });
     assert.doesNotMatch(textOf(await computer.push('shop')), ERASES);
     computer.remove(BROKEN);
+    t.after(() => Reflect.deleteProperty(process.env, 'GIT_PUSH_OPTION_0'));
+    for (const option of ['', 'force']) {
+      process.env['GIT_PUSH_OPTION_0'] = option;
+      assert.match(textOf(await computer.push('shop'), 'error'), /shop\.db.*-o erase-data/);
+      assert.equal(code(), 'old');
+    }
+    process.env['GIT_PUSH_OPTION_0'] = 'erase-data';
     assert.match(textOf(await computer.push('shop')), ERASES);
     assert.equal(code(), 'new');
   });

@@ -22,7 +22,7 @@ import { withMemberContext } from '../guess/facts/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
-import type { MayErase } from '../../model/diskLoss';
+import { requireOrder, type MayErase } from '../../model/diskLoss';
 import { compareCommits } from './compareCommits';
 
 /** It has `advice` if the app does not work and its output shows why. */
@@ -47,7 +47,7 @@ export interface AppDeploy {
   readonly deploy: Deploy;
   /** Names the work that this deploy may undo. */
   readonly undone: string | undefined;
-  /** For each change of the deploy that replaces the app's processes. A program gets the loss among the warnings. */
+  /** For each change of the deploy that replaces the app's processes. A program that is not refused gets the loss among the warnings. */
   readonly mayErase: MayErase;
   /** Adds what the app's output and its files say about the cause. */
   readonly explain: (error: DeployFailure) => Promise<DeployFailure>;
@@ -136,8 +136,10 @@ export async function beginDeploy(
     },
     undone,
     async mayErase(loss) {
-      if (context.mayErase === undefined) losses.push(loss.text);
-      else if (!(await context.mayErase(loss))) return false;
+      if (context.mayErase === undefined) {
+        requireOrder(loss, context.erasesData === true);
+        losses.push(loss.text);
+      } else if (!(await context.mayErase(loss))) return false;
       context.write(`Warning: ${loss.text}\n`);
       return true;
     },

@@ -64,8 +64,11 @@ export async function testSqlite(cluster: AppsCluster, t: TestContext): Promise<
       await assertRowIsCopied();
     });
 
-  await t.test("a program's deploy is told, and ends the warning without a second alert", async () => {
-    const { release, warnings } = await deploy(cluster, app, fixture('notes'));
+  await t.test("a program's deploy needs an order, and ends the warning without a second alert", async () => {
+    await assert.rejects(deploy(cluster, app, fixture('notes')), /notes\.store.*"eraseData": true/);
+    await assertRowIsCopied();
+    const ordering = { ...context, erasesData: true };
+    const { release, warnings } = await deploy(cluster, app, fixture('notes'), ordering);
     assert.equal(release, 3);
     assert.match(warnings?.join() ?? '', /^This deploy erases .* the SQLite database \/app\/notes\.store\.$/);
     await waitForWarnings(cluster, app, []);
@@ -93,7 +96,8 @@ export async function testUploads(cluster: AppsCluster): Promise<void> {
   await addRemote();
   cpSync('test/fixtures/checks/photos', folder, { recursive: true });
   await commitFiles({});
-  const output = await git('push', 'deis', 'main');
+  assert.match(await git('push', '-o', 'force', 'deis', 'main'), /\/srv\/pictures.*-o erase-data[^]*exit 1$/);
+  const output = await git('push', '-o', 'erase-data', 'deis', 'main');
   assert.match(output, /Warning: This deploy erases .* the uploads in \/srv\/pictures\.[^]*Released v2[^]*exit 0$/);
 
   await visit(`${address}/add`);

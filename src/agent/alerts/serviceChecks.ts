@@ -79,9 +79,13 @@ function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
   };
 }
 
-function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: boolean): Check {
+function checkRequests({ peers, view, outages }: Agent, app: AppRecord, isDisturbed: boolean): Check {
   const { members, state } = view.known;
-  const { failures, isUnclear = false } = judgeRequests(app, peers, state.alerts?.maintainedAt, members);
+  const { failures, isUnclear = false } = judgeRequests(app, peers, {
+    maintainedAt: state.alerts?.maintainedAt,
+    calmSince: outages.calmSince(app),
+    members,
+  });
   const mayBeNodes = failures?.release === undefined && members.some(({ address }) => !peers.answers(address));
   const problem = failures && {
     cause: `The visitors of ${plainName(app.name)} get errors: ${describeFailedRequests(failures)}.`,

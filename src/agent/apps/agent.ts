@@ -1,5 +1,6 @@
 import type { Input, Requests, Result } from '../../protocol';
 import type { FolderReport } from '../../protocol/folders';
+import type { Outages } from '../checks/outages';
 import type { ClusterView } from '../cluster/clusterView';
 import type { RedisReport } from '../cluster/redisRecord';
 import type { CopyReport } from '../cluster/databaseServerRecord';
@@ -24,6 +25,7 @@ export interface Agent {
   readonly peers: Peers;
   readonly containers: OwnContainers;
   readonly incidents: Incidents;
+  readonly outages: Outages;
   readonly router: Router;
   readonly traffic: TrafficStore;
   readonly images: ImageStore;

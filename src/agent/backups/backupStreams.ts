@@ -22,15 +22,19 @@ export async function openRepository(
   return repository;
 }
 
+/** Without quorum, the cluster's bucket is the one that this node last knew. */
+const bucketOf = ({ view }: Agent, given: Bucket | undefined): Bucket | undefined =>
+  given ?? (view.hasQuorum ? undefined : view.known.state.backups?.bucket);
+
 export async function listBackups(
-  _: Agent,
+  agent: Agent,
   { signal }: Stream,
   { bucket }: Input<'listBackups'>,
 ): Promise<Result<'listBackups'>> {
   // Without the cache, each backup in the list is a download.
   const cache = bucket === undefined ? CACHE : undefined;
   try {
-    return { backups: await (await openRepository(bucket, signal, cache)).list() };
+    return { backups: await (await openRepository(bucketOf(agent, bucket), signal, cache)).list() };
   } catch (error) {
     if (bucket !== undefined && hasCode(error, 'notFound')) return { backups: [] };
     throw error;
@@ -80,11 +84,11 @@ export const dumpDatabase = (agent: Agent, stream: Stream, { app }: Input<'dumpD
   writeDump(agent, app, stream.signal, (chunk) => sendChunk(stream, chunk));
 
 export async function downloadBackup(
-  _: Agent,
+  agent: Agent,
   stream: Stream,
   { id, app, bucket }: Input<'downloadBackup'>,
 ): Promise<void> {
-  const repository = await openRepository(bucket, stream.signal);
+  const repository = await openRepository(bucketOf(agent, bucket), stream.signal);
   const [backup] = await repository.list(id);
   if (backup === undefined) throw new AgentError('notFound', `The bucket has no backup ${id}. It may have expired.`);
   if (app !== undefined && app !== backup.app)

@@ -20,6 +20,8 @@ const RecentSummary = v.object({
   requests: v.number(),
   failed: v.number(),
   errors: v.optional(v.object({ first: v.number(), last: v.number() })),
+  /** How many of them have succeeded in the last half minute. Agents before version 10 leave it out. */
+  justAnswered: v.optional(v.number()),
 });
 export type RecentSummary = v.InferOutput<typeof RecentSummary>;
 

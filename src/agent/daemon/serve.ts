@@ -14,6 +14,7 @@ import { watchConnections } from '../database/apps/connections';
 import { noteFirstConnections } from '../database/apps/firstConnection';
 import { AppChecks } from '../checks/checkApps';
 import { FailureWatch } from '../checks/failureWatch';
+import { Outages } from '../checks/outages';
 import { keepDatabase } from '../database/server/ownCopy';
 import { keepRedis } from '../redis/keepRedis';
 import { messageOf } from '../errors';
@@ -89,6 +90,7 @@ export async function serve(address: string, user: string): Promise<void> {
     peers,
     containers,
     incidents,
+    outages: new Outages(),
     router,
     traffic: new TrafficStore(view),
     images,

@@ -12,6 +12,8 @@ const MIN_SHARE = 0.05;
 const QUIET_MS = 2 * MINUTE;
 /** Errors that begin later are not put down to the release. */
 const AFTER_RELEASE_MS = 15 * MINUTE;
+/** So many good answers after the last error show that the app has recovered. */
+const MIN_ANSWERED = 10;
 const SETTLING = { withinMs: 1.5 * MINUTE, quietMs: 0.5 * MINUTE } as const;
 
 /** One app's last minutes at this node's router. */
@@ -28,7 +30,9 @@ export class RecentRequests {
 
   summarize(app: string): RecentSummary | undefined {
     this.#forget();
-    return this.#batches.length === 0 ? undefined : { app, ...addUp(this.#batches), errors: this.#errors };
+    if (this.#batches.length === 0) return undefined;
+    const { requests, failed } = addUp(this.#batches.filter(({ at }) => Date.now() - at <= SETTLING.quietMs));
+    return { app, ...addUp(this.#batches), errors: this.#errors, justAnswered: requests - failed };
   }
 
   #forget(): void {
@@ -43,16 +47,28 @@ const addUp = (all: readonly Pick<RequestCounts, 'requests' | 'failed'>[]) => ({
   failed: sumOfSteps(all.map(({ failed }) => failed)),
 });
 
-/**
- * `isUnclear`: the errors neither begin nor end an alarm, because they are too few, or have stopped soon after a deploy or after the planned
- * work of the time `maintainedAt`. A release is not blamed if one of the `members` has gone down since then.
- */
+interface Circumstances {
+  /** The time of the last planned work on the nodes. */
+  readonly maintainedAt?: number | undefined;
+  /** Since when the app has had no outage of a node, its database or its Redis. */
+  readonly calmSince?: number;
+  readonly members?: readonly { readonly address: string }[];
+}
+
+interface Judgement {
+  readonly failures?: RequestFailures;
+  /** The errors neither begin nor end an alarm: they are too few, or have stopped soon after a deploy, planned work or an outage. */
+  readonly isUnclear?: boolean;
+  /** The errors have stopped, so the app is not shown as failing. An alarm lasts longer, so that it does not come and go. */
+  readonly hasRecovered?: boolean;
+}
+
+/** A release is not blamed if there was an outage since then, or if a member has gone down since then. */
 export function judgeRequests(
   { name, releases }: Pick<AppRecord, 'name' | 'releases'>,
   peers: Pick<Peers, 'living' | 'lastReport'>,
-  maintainedAt = 0,
-  members: readonly { readonly address: string }[] = [],
-): { failures?: RequestFailures; isUnclear?: boolean } {
+  { maintainedAt = 0, calmSince = 0, members = [] }: Circumstances = {},
+): Judgement {
   const summaries = peers.living.flatMap(
     (address) => peers.lastReport(address)?.requests?.find(({ app }) => app === name) ?? [],
   );
@@ -64,9 +80,13 @@ export function judgeRequests(
   const suspect = releases.find(({ createdAt }) => createdAt <= since && since - createdAt < AFTER_RELEASE_MS);
   const silent = members.filter(({ address }) => !peers.living.includes(address));
   const lostAt = Math.max(...silent.map(({ address }) => peers.lastReport(address)?.time ?? Infinity));
-  const release = suspect !== undefined && lostAt < suspect.createdAt ? suspect.version : undefined;
+  const release =
+    suspect !== undefined && Math.max(lostAt, calmSince) < suspect.createdAt ? suspect.version : undefined;
   const lastAt = Math.max(...errors.map(({ last }) => last));
-  const workAt = Math.max(maintainedAt, releases[0]?.createdAt ?? 0);
-  const isUnclear = lastAt - workAt < SETTLING.withinMs && Date.now() - lastAt > SETTLING.quietMs;
-  return { isUnclear, failures: { percent: Math.round((100 * failed) / requests), since, release } };
+  const workAt = Math.max(maintainedAt, calmSince, releases[0]?.createdAt ?? 0);
+  const isQuiet = Date.now() - lastAt > SETTLING.quietMs;
+  const isUnclear = isQuiet && lastAt - workAt < SETTLING.withinMs;
+  const answered = sumOfSteps(summaries.map(({ justAnswered = 0 }) => justAnswered));
+  const hasRecovered = isUnclear || (isQuiet && answered >= MIN_ANSWERED);
+  return { isUnclear, hasRecovered, failures: { percent: Math.round((100 * failed) / requests), since, release } };
 }

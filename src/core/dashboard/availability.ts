@@ -1,5 +1,8 @@
 import type { Sample } from './sample';
 
+/** After a longer time without a sample, nothing is known of that time. */
+export const MAX_COVERED_MS = 7 * 60_000;
+
 /** A time in which a router or app answered, or did not. Times outside of all periods were not measured. */
 export interface Period {
   readonly from: number;

@@ -23,9 +23,9 @@ export function createHistoryOperations(parts: OperatorParts) {
     log: deps.log,
     clusters: () => deps.observer.snapshots(),
     refresh: (id) => deps.observer.refresh(id),
-    async measure(cluster, known, signal) {
+    async measure(cluster, { known, latest }, signal) {
       const provider = await deps.openProvider(cluster.provider);
-      const routers = routersOf(cluster);
+      const routers = routersOf(cluster, latest);
       return await apps.measure(cluster, { known, signal }, (running) =>
         measure(provider, { routers, apps: running }, signal),
       );
@@ -74,7 +74,7 @@ async function listRunningApps(
   }
 }
 
-/** How long the list of apps is used before the platform is asked again. */
+/** How long the list of apps is used before the platform is asked again, unless other apps have processes now. */
 const APPS_AGE_MS = 5 * 60_000;
 const PREFIX = 'app/';
 
@@ -86,7 +86,10 @@ interface AppListDeps {
 
 /** The apps that have processes. While the platform does not answer, those that were known before. */
 export class AppList {
-  readonly #lists = new Map<string, { readonly at: number; readonly names: readonly string[] }>();
+  readonly #lists = new Map<
+    string,
+    { readonly at: number; readonly mark: string; readonly names: readonly string[] }
+  >();
 
   constructor(private readonly deps: AppListDeps) {}
 
@@ -102,7 +105,7 @@ export class AppList {
 
   async #read(cluster: ClusterSnapshot, known: ReadonlySet<string>, signal: AbortSignal): Promise<RunningApp[]> {
     const list = this.#lists.get(cluster.id);
-    const isCurrent = list !== undefined && Math.abs(this.deps.time.now() - list.at) < APPS_AGE_MS;
+    const isCurrent = list?.mark === markOf(cluster) && Math.abs(this.deps.time.now() - list.at) < APPS_AGE_MS;
     const names = isCurrent ? list.names : ((await this.#ask(cluster, signal)) ?? list?.names ?? appNames(known));
     // The router goes by the first label.
     return names.map((name) => ({ name, host: `${name}.${cluster.domain ?? 'local'}` }));
@@ -120,10 +123,13 @@ export class AppList {
 
   async #ask(cluster: ClusterSnapshot, signal: AbortSignal): Promise<readonly string[] | undefined> {
     const names = await this.deps.ask(cluster, signal);
-    if (names !== undefined) this.#lists.set(cluster.id, { at: this.deps.time.now(), names });
+    if (names !== undefined) this.#lists.set(cluster.id, { at: this.deps.time.now(), mark: markOf(cluster), names });
     return names;
   }
 }
+
+const markOf = ({ processes = [] }: ClusterSnapshot): string =>
+  [...new Set(processes.map(({ app }) => app))].sort().join();
 
 const appNames = (targets: Iterable<string>): string[] =>
   [...targets].flatMap((target) => (target.startsWith(PREFIX) ? target.slice(PREFIX.length) : []));

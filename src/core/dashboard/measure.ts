@@ -1,5 +1,5 @@
 import { ClusterError } from '../model/errors';
-import { HEALTH_CHECK_PATH, isKnownToRouter, routerName } from '../model/router';
+import { HEALTH_CHECK_PATH, isKnownToRouter, isRouter } from '../model/router';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { requestStatus, type Page } from '../ssh/readStatus';
 import type { Provider } from '../ports/provider';
@@ -21,40 +21,53 @@ export interface Answers {
   readonly down: readonly string[];
 }
 
-interface Router {
+/** A node on which a router may run. A router that moves gets another name, so that an outage stays with its node. */
+interface RouterSite {
   readonly name: string;
-  /** Absent if the router runs on no node. */
+  /** Absent if the node has no machine. */
   readonly address?: string;
+  /** A router should run here, as far as it is known. */
+  readonly isExpected: boolean;
 }
 
-/** The routers that should run. A router that the user has stopped is not one of them. */
-export function routersOf(cluster: ClusterSnapshot): Router[] {
-  const stopped = new Set(cluster.platform?.stopped);
-  const addressOf = new Map(cluster.nodes.map(({ name, publicAddress }) => [name, publicAddress]));
-  const routers = new Map<string, Router>();
-  const add = (unit: string, node = ''): void => {
-    const router = routerName(cluster, unit, node);
-    if (router === undefined || stopped.has(unit)) return;
-    const name = `router/${router}`;
-    const address = addressOf.get(node);
-    if (routers.get(name)?.address === undefined)
-      routers.set(name, { name, ...(address === undefined ? {} : { address }) });
-  };
-  for (const { name, node } of [...cluster.units, ...(cluster.missingRows ?? [])]) add(name, node);
-  for (const name of cluster.missingUnits) add(name);
-  return [...routers.values()].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+export interface Routers {
+  readonly sites: readonly RouterSite[];
+  /** How many routers should run. A router that the user has stopped is not one of them. */
+  readonly wanted: number;
+}
+
+/** `before` are the names in the last sample. A router that has lost its node is missed there until it runs again. */
+export function routersOf(cluster: ClusterSnapshot, before: readonly string[]): Routers {
+  const isStopped = (unit: string): boolean => cluster.platform?.stopped.includes(unit) === true;
+  const listed = [...cluster.units, ...(cluster.missingRows ?? [])].filter(({ name }) => isRouter(cluster, name));
+  const placed = listed.filter(({ name }) => !isStopped(name));
+  const unplaced = cluster.missingUnits.filter((name) => isRouter(cluster, name) && !isStopped(name));
+  const hasUnplaced = unplaced.length > 0 || placed.some(({ node }) => node === undefined);
+  const sites = cluster.nodes
+    // Of two machines with one name, the first is the node.
+    .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
+    .map(({ name: node, state, publicAddress }): RouterSite => {
+      const name = `router/${node}`;
+      const own = listed.filter((unit) => unit.node === node);
+      const isExpected =
+        own.length > 0 ? own.some((unit) => !isStopped(unit.name)) : hasUnplaced && before.includes(name);
+      // The address of a deleted machine may belong to someone else.
+      return { name, isExpected, ...(publicAddress !== undefined && state !== 'gone' && { address: publicAddress }) };
+    });
+  return { sites, wanted: placed.length + unplaced.length };
 }
 
 /**
- * Asks each router for its health check and, through the routers, each app for its first page. Undefined if this computer seems to be
- * offline: then nothing was measured. Without a router, as after Stop Platform, no app is expected to answer.
+ * Asks each node for its router's health check, because without quorum the routers' places are not known. Through the routers, it
+ * asks each app for its first page. Undefined if this computer seems to be offline: then nothing was measured.
+ * Without a router, as after Stop Platform, no app is expected to answer.
  */
 export async function measure(
   provider: Provider,
-  { routers, apps }: { readonly routers: readonly Router[]; readonly apps: readonly RunningApp[] },
+  { routers, apps }: { readonly routers: Routers; readonly apps: readonly RunningApp[] },
   signal: AbortSignal,
 ): Promise<Answers | undefined> {
-  if (routers.length === 0) return (await isOnline(provider, signal)) ? { up: [], down: [] } : undefined;
+  if (routers.wanted === 0) return (await isOnline(provider, signal)) ? { up: [], down: [] } : undefined;
   const ask = (page: Page): Promise<number | undefined> => requestStatus(provider, page, ANSWER_MS, signal);
   const doesAnswer = async (isUp: () => Promise<boolean>): Promise<boolean> => {
     if (await isUp()) return true;
@@ -67,13 +80,14 @@ export async function measure(
     if (status === 404) return await isKnownToRouter(askFor);
     return status !== undefined && status < 500;
   };
-  const answering = new Set<Router>();
+  const answering = new Set<RouterSite>();
   await Promise.all(
-    routers.map(async (router) => {
+    routers.sites.map(async (router) => {
       const { address } = router;
       if (address === undefined) return;
       const page = { address, host: address, path: HEALTH_CHECK_PATH };
-      if (await doesAnswer(async () => (await ask(page)) === 200)) answering.add(router);
+      const isUp = async (): Promise<boolean> => (await ask(page)) === 200;
+      if (await (router.isExpected ? doesAnswer(isUp) : isUp())) answering.add(router);
     }),
   );
   const addresses = [...answering].flatMap(({ address }) => address ?? []);
@@ -87,7 +101,9 @@ export async function measure(
   );
   if (answering.size === 0 && !(await isOnline(provider, signal))) return undefined;
   const targets = [
-    ...routers.map((router) => ({ name: router.name, isUp: answering.has(router) })),
+    ...routers.sites
+      .filter((site) => answering.has(site) || (site.isExpected && answering.size < routers.wanted))
+      .map((site) => ({ name: site.name, isUp: answering.has(site) })),
     ...apps.slice(0, MAX_APPS).map((app) => ({ name: `app/${app.name}`, isUp: answeringApps.has(app) })),
   ];
   const pick = (isUp: boolean): string[] => targets.filter((each) => each.isUp === isUp).map(({ name }) => name);

@@ -12,7 +12,10 @@ export interface NodeSample {
   readonly load?: number;
 }
 
-/** What was measured at one time. Routers and apps are named `router/1` and `app/shop`. */
+/**
+ * What was measured at one time. Routers and apps are named `router/deis-1` and `app/shop`. Up to version 0.9.0, a router of Deis V1 was
+ * stored by its number, as in `router/1`, which does not tell its node.
+ */
 export interface Sample {
   /** Milliseconds since the epoch, in whole seconds. */
   readonly at: number;

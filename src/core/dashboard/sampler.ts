@@ -3,6 +3,7 @@ import type { ClusterSnapshot, ClusterState, NodeVitals } from '../model/snapsho
 import { startsOnDemand } from '../model/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { UserTime } from '../watch/pollInterval';
+import { MAX_COVERED_MS } from './availability';
 import type { HistoryFiles } from './historyFile';
 import type { Answers } from './measure';
 import type { NodeSample, Sample } from './sample';
@@ -10,8 +11,6 @@ import type { NodeSample, Sample } from './sample';
 /** While the clusters are shown, and while VS Code is only open. */
 const SHOWN_INTERVAL_MS = 60_000;
 const HIDDEN_INTERVAL_MS = 5 * 60_000;
-/** After a longer time without a sample, nothing is known of that time. */
-const MAX_COVERED_MS = 7 * 60_000;
 /** How often to check whether a sample is due. */
 const TICK_MS = 5_000;
 /** After a longer tick the computer was asleep. */
@@ -31,6 +30,14 @@ const SAMPLES_PER_COMPACTION = 100;
 const isMeasurable = ({ state }: ClusterSnapshot): boolean => !isBusy(state) && state !== 'unknown';
 const isBusy = (state: ClusterState): boolean => state === 'creating' || state === 'destroying';
 
+/** The names of routers and apps in earlier samples. */
+interface Past {
+  /** Those that have ever answered. */
+  readonly known: ReadonlySet<string>;
+  /** Those of the last sample. */
+  readonly latest: readonly string[];
+}
+
 export interface SamplerDeps {
   readonly files: Pick<HistoryFiles, 'read' | 'last' | 'append' | 'compact' | 'removeOthers'>;
   readonly time: UserTime;
@@ -38,8 +45,8 @@ export interface SamplerDeps {
   clusters(): readonly ClusterSnapshot[];
   /** Checks a cluster once, because nothing polls it at the moment. */
   refresh(clusterId: string): Promise<void>;
-  /** Undefined: nothing could be measured. `known`: routers and apps that have answered before. */
-  measure(cluster: ClusterSnapshot, known: ReadonlySet<string>, signal: AbortSignal): Promise<Answers | undefined>;
+  /** Undefined: nothing could be measured. */
+  measure(cluster: ClusterSnapshot, past: Past, signal: AbortSignal): Promise<Answers | undefined>;
   /** Skips `work` while another window takes a sample of the cluster. */
   exclusively(clusterId: string, work: () => Promise<void>): Promise<void>;
   existingIds(): Promise<readonly string[]>;
@@ -154,7 +161,8 @@ export class Sampler implements Disposable {
     const cluster = this.#deps.clusters().find(({ id }) => id === clusterId);
     if (cluster === undefined || !isMeasurable(cluster)) return;
     const at = Math.floor(time.now() / 1000) * 1000;
-    const answers = await this.#deps.measure(cluster, new Set(progress.answers.keys()), signal);
+    const past = { known: new Set(progress.answers.keys()), latest: [...(last?.up ?? []), ...(last?.down ?? [])] };
+    const answers = await this.#deps.measure(cluster, past, signal);
     if (answers === undefined || signal.aborted) return;
     answers.up.forEach((name) => progress.answers.set(name, at));
     const expectedSince = at - this.#awakeSince < SETTLE_MS ? this.#awakeSince : 0;

@@ -92,3 +92,15 @@ export const WEB_TYPES: readonly string[] = ['web', 'cmd'];
 /** Whether the cluster has a platform that can run apps. */
 export const hasPlatform = ({ platform }: Pick<ClusterSnapshot, 'platform'>): boolean =>
   platform?.state === 'complete' || platform?.state === 'incomplete';
+
+/** The apps that the platform listed. When that list is not current, also those whose processes were last seen. */
+export function appsToShow(
+  listed: readonly App[],
+  isCurrent: boolean,
+  { processes = [] }: Pick<ClusterSnapshot, 'processes'>,
+): readonly App[] {
+  if (isCurrent) return listed;
+  const running = new Set(processes.map(({ app }) => app));
+  const others = [...running].filter((id) => !listed.some((app) => app.id === id));
+  return [...listed, ...others.map((id) => ({ id, owner: '', structure: {} }))].sort((a, b) => (a.id < b.id ? -1 : 1));
+}

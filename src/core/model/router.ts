@@ -28,10 +28,6 @@ type UnitState = Pick<ClusterSnapshot['units'][number], 'name' | 'load' | 'activ
 export const isStarted = (unit: UnitState): boolean =>
   unit.restartingSince === undefined && ['running', 'starting'].includes(conditionOf(unit));
 
-/** A router is known by its number, or by its node if it never moves. Undefined for other units. */
-export const routerName = (cluster: Pick<ClusterSnapshot, 'software'>, unit: string, node = ''): string | undefined =>
-  isRouter(cluster, unit) ? (/@(\d+)\./.exec(unit)?.[1] ?? node) : undefined;
-
 /** The nodes on which a router runs. */
 export function nodesWithRouter(cluster: Pick<ClusterSnapshot, 'software' | 'units' | 'nodes'>): NodeSnapshot[] {
   const routers = cluster.units.filter((unit) => isRouter(cluster, unit.name) && healthOf(unit) === 'running');

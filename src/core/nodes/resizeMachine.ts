@@ -1,12 +1,12 @@
 /** The provider's part of Resize Nodes. The machine's state decides each step, because any reply can be lost. */
 import type { Machine } from '../model/cloud';
-import { ignoring } from '../model/errors';
+import { ClusterError, ignoring } from '../model/errors';
 import { vendorWord } from '../model/providers';
 import { waitFor, waitForValue } from '../steps/poll';
 import { tryAgain } from '../steps/tryAgain';
 import type { Run } from '../ports/step';
 import { effect } from '../provision/account';
-import { ensurePoweredOff, machineOf } from '../provision/powerSteps';
+import { describeCause, ensurePoweredOff, machineOf } from '../provision/powerSteps';
 
 const SHUTDOWN_MS = 3 * 60_000;
 /** A resize may copy the disk to another host. */
@@ -43,8 +43,13 @@ export async function shutDown(run: Run, name: string): Promise<void> {
 export async function resizeMachine(run: Run, name: string, sizeSlug: string): Promise<void> {
   const { cloud, clock } = run.provider;
   const { id } = await waitUntilUnlocked(run, name);
+  let unknown: ClusterError | undefined;
   const begun = await effect(run, async (signal) => await cloud.resizeMachine?.(id, sizeSlug, signal)).catch(
-    ignoring('outcomeUnknown'),
+    (error: unknown) => {
+      if (!ClusterError.is(error, 'outcomeUnknown')) throw error;
+      unknown = error;
+      return undefined;
+    },
   );
   if (begun === undefined) await clock.sleep(LOST_REPLY_MS, run.signal);
   else
@@ -56,6 +61,6 @@ export async function resizeMachine(run: Run, name: string, sizeSlug: string): P
   await waitUntilUnlocked(run, name);
   await waitFor(run, async () => (await machineOf(run, name)).sizeSlug === sizeSlug, {
     timeoutMs: LOST_REPLY_MS,
-    message: `${vendorWord(run.journal.data.spec)} did not resize ${name}. ${tryAgain(run)}`,
+    message: `${vendorWord(run.journal.data.spec)} did not resize ${name}${describeCause(unknown)}. ${tryAgain(run)}`,
   });
 }

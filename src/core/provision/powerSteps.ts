@@ -1,5 +1,5 @@
 import type { Machine, MachineActionType } from '../model/cloud';
-import { ClusterError, notFound } from '../model/errors';
+import { ClusterError, messageOf, notFound } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
 import { hasOwnKernel, machineWord, vendorWord } from '../model/providers';
@@ -103,6 +103,16 @@ export async function ensurePoweredOff(run: Run, nodeName: string): Promise<void
   if (machine !== undefined && machine.status !== 'off') await setPower(run, nodeName, 'power_off');
 }
 
+/** Quotes what the API said to a request whose outcome was unknown, and which has had no effect. */
+export const describeCause = (unknown: ClusterError | undefined): string =>
+  unknown === undefined ? '' : `, because ${messageOf(unknown.cause ?? unknown).replace(/\.$/, '')}`;
+
+const hadNoEffect = (run: Run, verb: string, nodeName: string, unknown: ClusterError): ClusterError =>
+  new ClusterError(
+    `${vendorWord(run.journal.data.spec)} did not ${verb} ${nodeName}${describeCause(unknown)}. Try again later.`,
+    { code: 'outcomeUnknown', remedy: 'refresh', cause: unknown },
+  );
+
 const STATUS = { power_off: 'off', power_on: 'active' } as const;
 
 /**
@@ -110,10 +120,10 @@ const STATUS = { power_off: 'off', power_on: 'active' } as const;
  * only after a minute, because the vendor refuses a second one while the first takes effect.
  */
 async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): Promise<void> {
-  let isUnknown = false;
+  let unknown: ClusterError | undefined;
   await performAction(run, nodeName, type).catch((error: unknown) => {
     if (!ClusterError.is(error, 'outcomeUnknown')) throw error;
-    isUnknown = true;
+    unknown = error;
     run.log.warn(`${run.clusterId}: ${error.message}`);
     run.provider.nodes.forget(run.clusterId, nodeName);
   });
@@ -124,8 +134,9 @@ async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): 
     remedy: 'refresh',
   }).catch((error: unknown) => {
     // Temporary, so the step looks at the status and sends the request again.
-    if (!isUnknown || !ClusterError.is(error, 'timedOut')) throw error;
-    throw new ClusterError(error.message, { code: 'outcomeUnknown', remedy: 'refresh', cause: error });
+    throw unknown !== undefined && ClusterError.is(error, 'timedOut')
+      ? hadNoEffect(run, verbOf(type), nodeName, unknown)
+      : error;
   });
 }
 
@@ -147,7 +158,7 @@ const readBootId = async (run: Run, node: NodeConnection): Promise<string> =>
 function rebootStep(nodeName: string, guard: Guard): Step {
   let before: string | undefined;
   let isRequested = false;
-  let isUnknown = false;
+  let unknown: ClusterError | undefined;
   return {
     id: 'reboot',
     title: `Reboot ${nodeName}`,
@@ -168,7 +179,7 @@ function rebootStep(nodeName: string, guard: Guard): Step {
         await performAction(run, nodeName, 'reboot').catch((error: unknown) => {
           // The API did not take the request, so it has to be sent again.
           if (ClusterError.is(error, 'cloudUnavailable', 'rateLimited')) isRequested = false;
-          isUnknown = ClusterError.is(error, 'outcomeUnknown');
+          unknown = ClusterError.is(error, 'outcomeUnknown') ? error : undefined;
           throw error;
         });
       }
@@ -180,16 +191,16 @@ function rebootStep(nodeName: string, guard: Guard): Step {
         const now = await withNode(run, nodeName, (node) => readBootId(run, node));
         // Without an earlier boot ID, an answer is enough.
         if (before === undefined || now !== before) return true;
-        return isUnknown && stopwatch.elapsedMs >= LOST_REQUEST_MS ? false : undefined;
+        return unknown !== undefined && stopwatch.elapsedMs >= LOST_REQUEST_MS ? false : undefined;
       };
       const hasRebooted = await waitForValue(run, probe, {
         timeoutMs: RETURN_MS,
         message: `${nodeName} did not reboot within 10 minutes. Refresh to see its status.`,
         remedy: 'refresh',
       });
-      if (!hasRebooted) {
+      if (!hasRebooted && unknown !== undefined) {
         isRequested = false; // Temporary, so the request is sent again.
-        throw new ClusterError(`${nodeName} did not reboot. Try again.`, { code: 'outcomeUnknown', remedy: 'refresh' });
+        throw hadNoEffect(run, 'reboot', nodeName, unknown);
       }
     },
   };

@@ -60,11 +60,15 @@ function describeNode({ node, from, to }: ConditionChange, { consensus, machine 
   return from === 'silent' ? `${node} answers again` : `${node} votes again`;
 }
 
-/** When too many members were lost, if the moment of each loss is known. */
+/**
+ * When too many members were lost. Undefined unless the losses prove it: a node that does not answer or still boots may have voted all
+ * the time, and while the members change, the majority changes too. A node without `lostAt` was lost before all others.
+ */
 export function findQuorumLoss({ members, nodes }: Scene): Moment | undefined {
-  const losses = Object.values(nodes)
-    .filter(({ condition }) => condition !== 'up')
-    .flatMap(({ lostAt: at, isLossExact: isExact = true }) => (at === undefined ? [] : { at, isExact }))
-    .sort((a, b) => a.at - b.at);
-  return losses[members - quorumSize(members)];
+  const down = Object.values(nodes).filter(({ condition }) => condition !== 'up');
+  const isCertain = down.every(({ condition }) => condition === 'off' || condition === 'cutOff');
+  if (!isCertain || Object.keys(nodes).length !== members) return undefined;
+  const { lostAt: at, isLossExact: isExact = true } =
+    down.sort((a, b) => (a.lostAt ?? 0) - (b.lostAt ?? 0))[members - quorumSize(members)] ?? {};
+  return at === undefined ? undefined : { at, isExact };
 }

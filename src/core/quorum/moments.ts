@@ -1,4 +1,5 @@
 import type { Fault } from '../../../practice/src/protocol';
+import { quorumSize } from '../model/quorum';
 import { readExactTime } from '../steps/poll';
 import { withNode } from '../ssh/nodes';
 import type { MachineActionType } from '../model/cloud';
@@ -9,7 +10,7 @@ import type { PlatformRun } from '../ports/platform';
 /** When something happened, in the provider's milliseconds since the epoch. */
 export interface Moment {
   readonly at: number;
-  /** False: no source knows it, and this is when it was noticed. */
+  /** False: no source knows it. This is when it was noticed, so it happened before. */
   readonly isExact: boolean;
 }
 
@@ -17,6 +18,14 @@ export interface Moment {
 export interface TimelineState {
   readonly scene: Scene;
   readonly comparedAt: number;
+}
+
+/** What the recorder itself has seen, in the provider's time. Nodes and quorum may have come and gone before that. */
+export interface Watched {
+  /** Since when it has watched without a pause. Infinity in the first comparison after one. */
+  readonly since: number;
+  /** Since when it knows that quorum has been held, or has been lost. */
+  readonly quorumSince: number;
 }
 
 /** A busy node may answer late. The change was noticed long before that. */
@@ -37,13 +46,14 @@ export async function readMoment(
   run: PlatformRun,
   change: Change,
   { scene, comparedAt }: TimelineState,
+  watched: Watched,
 ): Promise<Moment> {
   const noticedAt = await readExactTime(run.provider.clock, run.signal).catch(() => run.provider.clock.now());
   const limit = run.provider.clock.deadline(ANSWER_MS, run.signal);
   try {
     const at = await readSource({ ...run, signal: limit.signal }, change, scene);
     const lostAt = change.kind === 'node' && change.from !== 'up' ? scene.nodes[change.node]?.lostAt : undefined;
-    const earliest = lostAt ?? comparedAt - MAX_LATE_MS;
+    const earliest = Math.max(lostAt ?? comparedAt - MAX_LATE_MS, earliestOf(change, watched));
     const isLikely = at !== undefined && at >= earliest && at <= noticedAt + MAX_EARLY_MS;
     return isLikely ? { at, isExact: true } : { at: noticedAt, isExact: false };
   } catch (error) {
@@ -53,6 +63,12 @@ export async function readMoment(
   } finally {
     limit.dispose();
   }
+}
+
+/** The sources of these changes tell only of the latest election or start, which after a pause may not be that of the change. */
+function earliestOf(change: Change, { since, quorumSince }: Watched): number {
+  if (change.kind === 'quorum') return quorumSince;
+  return change.kind === 'unit' || (change.kind === 'node' && change.to === 'up') ? since : -Infinity;
 }
 
 async function readSource(run: PlatformRun, change: Change, scene: Scene): Promise<number | undefined> {
@@ -68,7 +84,7 @@ async function readSource(run: PlatformRun, change: Change, scene: Scene): Promi
     case 'node':
       return await readNodeChange(run, change, scene.nodes[change.node]?.instanceId);
     case 'quorum':
-      if (!change.isHeld) return await readFault(run, ({ kind }) => kind === 'network-split');
+      if (!change.isHeld) return await readFault(run, (fault, since) => endsQuorum(fault, since, scene));
       return scene.leader === undefined ? undefined : await readLeaderSince(run, scene.leader);
   }
 }
@@ -116,11 +132,20 @@ async function readAction(
 /** When the latest of these simulated failures began. */
 async function readFault(
   { provider, signal }: PlatformRun,
-  isIt: (fault: Fault) => boolean,
+  isIt: (fault: Fault, since: number) => boolean,
 ): Promise<number | undefined> {
   const faults = (await provider.faults?.list(signal)) ?? [];
-  const times = faults.filter(({ fault }) => isIt(fault)).flatMap(({ since }) => since ?? []);
+  const times = faults.flatMap(({ fault, since }) => (since !== undefined && isIt(fault, since) ? since : []));
   return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/** Whether the simulated failure is a split that left no side with a majority when it began. A machine in no group reaches all. */
+function endsQuorum(fault: Fault, since: number, { members, nodes }: Scene): boolean {
+  if (fault.kind !== 'network-split') return false;
+  const on = Object.values(nodes).filter(({ condition, lostAt = 0 }) => condition !== 'off' || lostAt > since);
+  const countVotes = (group: readonly number[]): number =>
+    on.filter(({ instanceId }) => group.includes(instanceId) || !fault.groups.flat().includes(instanceId)).length;
+  return fault.groups.every((group) => countVotes(group) < quorumSize(members));
 }
 
 /** Whether the simulated failure can be why the node got into this condition. */

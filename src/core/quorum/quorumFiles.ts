@@ -23,7 +23,7 @@ const schema = v.object({
   scene: v.object({
     members: v.number(),
     nodes: v.record(v.string(), node),
-    former: v.exactOptional(v.array(v.string())),
+    formerIds: v.exactOptional(v.record(v.string(), v.number())),
     leader: v.exactOptional(v.string()),
     isHeld: v.boolean(),
     heldAt: v.exactOptional(v.number()),

@@ -2,12 +2,20 @@ import { machineWord } from '../model/providers';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
+import { readExactTime } from '../steps/poll';
+import { without } from '../watch/observation';
+import { realTime } from '../watch/pollInterval';
 import { SharedReads } from '../watch/sharedReads';
 import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
-import { findTrueCondition, readMoment, type Moment, type TimelineState } from './moments';
-import { toScene, type Scene } from './scene';
+import { findTrueCondition, readMoment, type Moment, type TimelineState, type Watched } from './moments';
+import { toScene, type NodeInScene, type Scene } from './scene';
 import { compareScenes, type Change } from './changes';
 import type { QuorumRecord, QuorumFiles } from './quorumFiles';
+
+const TICK_MS = 5_000;
+/** After a longer tick the computer was asleep. */
+const MAX_TICK_MS = 60_000;
+const PAUSED: Watched = { since: Infinity, quorumSince: Infinity };
 
 /** Writes the timeline of one cluster until it is disposed. */
 export class Recorder implements Disposable {
@@ -17,6 +25,7 @@ export class Recorder implements Disposable {
   readonly #comparisons = new SharedReads();
   #record: QuorumRecord | undefined;
   #isLoaded = false;
+  #watched = PAUSED;
 
   constructor(
     private readonly parts: OperatorParts,
@@ -25,6 +34,7 @@ export class Recorder implements Disposable {
   ) {
     this.#subscription = parts.deps.observer.onDidChange(() => this.#follow());
     this.#follow();
+    void this.#noticeSleep();
   }
 
   get record(): QuorumRecord | undefined {
@@ -34,6 +44,18 @@ export class Recorder implements Disposable {
   dispose(): void {
     this.#end.abort();
     this.#subscription.dispose();
+  }
+
+  async #noticeSleep(): Promise<void> {
+    while (!this.#end.signal.aborted) {
+      const before = realTime.now();
+      await realTime.sleep(TICK_MS, this.#end.signal);
+      if (realTime.now() - before <= MAX_TICK_MS) continue;
+      this.#watched = PAUSED;
+      await this.parts.deps.observer.refresh(this.clusterId);
+      this.#watched = PAUSED; // A comparison may have ended the pause with the state from before the sleep.
+      this.#follow();
+    }
   }
 
   #follow(): void {
@@ -56,14 +78,22 @@ export class Recorder implements Disposable {
       parts.changed();
     }
     const before = this.#record;
-    const after = toScene(parts.snapshotOf(clusterId), before?.scene);
-    if (after === undefined || JSON.stringify(after) === JSON.stringify(before?.scene)) return;
+    const cluster = parts.snapshotOf(clusterId);
+    if (cluster.state === 'unknown') this.#watched = PAUSED;
+    const watched = this.#watched;
+    const after = toScene(cluster, before?.scene);
+    if (after === undefined || cluster.state === 'unknown') return;
+    if (watched !== PAUSED && JSON.stringify(after) === JSON.stringify(before?.scene)) return;
     const run = await parts.runner.open(clusterId, this.#end.signal);
-    const comparedAt = run.provider.clock.now();
+    const comparedAt = await readExactTime(run.provider.clock, run.signal);
     const changes = before === undefined ? [] : compareScenes(before.scene, after);
-    const described =
-      before === undefined ? { scene: after, lines: [] } : await describeChanges(run, { before, after, changes });
+    const { quorumAt, ...described } =
+      before === undefined
+        ? { scene: after, lines: [], quorumAt: undefined }
+        : await describeChanges(run, { before, after, changes, watched });
     if (this.#end.signal.aborted) return;
+    if (watched === PAUSED) this.#watched = { since: comparedAt, quorumSince: comparedAt };
+    else if (quorumAt !== undefined) this.#watched = { ...this.#watched, quorumSince: quorumAt };
     this.#record = { ...described, comparedAt };
     await files.write(clusterId, this.#record);
     parts.changed();
@@ -76,42 +106,66 @@ interface Comparison {
   readonly before: QuorumRecord;
   readonly after: Scene;
   readonly changes: readonly Change[];
+  readonly watched: Watched;
+}
+
+interface Described extends Pick<QuorumRecord, 'scene' | 'lines'> {
+  /** The moment of the line about quorum, if there is a new one. */
+  readonly quorumAt: number | undefined;
 }
 
 /** Reads the moments of all changes and writes their lines. */
 export async function describeChanges(
   run: PlatformRun,
-  { before, after, changes }: Comparison,
-): Promise<Pick<QuorumRecord, 'scene' | 'lines'>> {
+  { before, after, changes, watched }: Comparison,
+): Promise<Described> {
   const state = { scene: after, comparedAt: before.comparedAt };
   const dated = await Promise.all(
     changes.map(async (change): Promise<Dated> => {
       const condition = await findTrueCondition(run, change, after).catch(() => undefined);
       const actual = condition === undefined || change.kind !== 'node' ? change : { ...change, to: condition };
-      return [actual, await readMoment(run, actual, state)];
+      return [actual, await readMoment(run, actual, state, watched)];
     }),
   );
-  const scene = withLosses(after, dated);
-  const known = withLosses(scene, await readUnseenLosses(run, changes, state));
+  const scene = withoutLossesBefore(watched.since, withLosses(after, dated));
+  const unseen = await readUnseenLosses(run, changes, state, watched);
+  const known = withoutLossesBefore(watched.since, withLosses(scene, unseen));
   const words = { consensus: run.platform.consensus, machine: machineWord(run.journal.data.spec) };
   const firstId = Math.max(0, ...before.lines.map(({ id }) => id)) + 1;
   const lines = dated.map(([change, noticed], i): Line => {
-    const moment = (change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined) ?? noticed;
+    const loss = change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined;
+    const moment = loss !== undefined && loss.at >= watched.quorumSince ? loss : noticed;
     return { id: firstId + i, ...moment, text: describeChange(change, moment, known, words) };
   });
-  return { scene, lines: addLines(before.lines, lines) };
+  const quorumAt = lines[changes.findIndex(({ kind }) => kind === 'quorum')]?.at;
+  return { scene, lines: addLines(before.lines, lines), quorumAt };
 }
 
 /** A move can be seen while the check of the unit's old node still waits for an answer. The provider knows if that node is off. */
-async function readUnseenLosses(run: PlatformRun, changes: readonly Change[], state: TimelineState): Promise<Dated[]> {
+async function readUnseenLosses(
+  run: PlatformRun,
+  changes: readonly Change[],
+  state: TimelineState,
+  watched: Watched,
+): Promise<Dated[]> {
   const left = new Set(changes.flatMap((change) => (change.kind === 'unit' ? change.from : [])));
   const losses = [...left]
     .filter((node) => state.scene.nodes[node]?.condition === 'up')
     .map(async (node): Promise<Dated> => {
       const loss: Change = { kind: 'node', node, from: 'up', to: 'off' };
-      return [loss, await readMoment(run, loss, state)];
+      return [loss, await readMoment(run, loss, state, watched)];
     });
   return (await Promise.all(losses)).filter(([, { isExact }]) => isExact);
+}
+
+/** A node that was lost before the recorder watched may have been back in between. */
+function withoutLossesBefore(since: number, scene: Scene): Scene {
+  const forget = (node: NodeInScene): NodeInScene =>
+    (node.lostAt ?? since) >= since ? node : without(without(node, 'lostAt'), 'isLossExact');
+  return {
+    ...scene,
+    nodes: Object.fromEntries(Object.entries(scene.nodes).map(([name, node]) => [name, forget(node)])),
+  };
 }
 
 /** Notes since when nodes no longer vote. */

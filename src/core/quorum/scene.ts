@@ -18,7 +18,7 @@ export interface NodeInScene {
   readonly lostAt?: number;
   /** False: `lostAt` is when the loss was noticed. */
   readonly isLossExact?: boolean;
-  /** Until a new machine votes: whether an earlier one had its name. */
+  /** Until a new member votes: whether another machine had its name. */
   readonly isNew?: Newcomer;
 }
 
@@ -32,8 +32,8 @@ export interface UnitInScene {
 export interface Scene {
   readonly members: number;
   readonly nodes: Readonly<Record<string, NodeInScene>>;
-  /** Names of the nodes that it had before. A node that is being replaced is absent for a while. */
-  readonly former?: readonly string[];
+  /** The machine ids of the nodes that it had before, by name. Replace Node and Recover Quorum take a node out for a while. */
+  readonly formerIds?: Readonly<Record<string, number>>;
   /** Absent without quorum. During an election, the last one. */
   readonly leader?: string;
   readonly isHeld: boolean;
@@ -63,15 +63,15 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
     .filter((node) => node.state !== 'missing' && node.vote !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
   const former = [
-    ...new Set([
-      ...(before?.former ?? []),
-      ...Object.entries(before?.nodes ?? {}).flatMap(([name, { isNew }]) => (isNew === 'added' ? [] : name)),
-    ]),
-  ].filter((name) => !nodes.some(([each]) => each === name));
+    ...Object.entries(before?.formerIds ?? {}),
+    ...Object.entries(before?.nodes ?? {}).flatMap(([name, { isNew, instanceId }]) =>
+      isNew === undefined ? [[name, instanceId] as const] : [],
+    ),
+  ].filter(([name]) => !nodes.some(([each, { isNew }]) => each === name && isNew === undefined));
   return {
     members: quorum?.members ?? before?.members ?? nodes.length,
     nodes: Object.fromEntries(nodes),
-    ...(former.length === 0 ? {} : { former }),
+    ...(former.length === 0 ? {} : { formerIds: Object.fromEntries(former) }),
     ...(leader === undefined ? {} : { leader }),
     isHeld,
     ...(heldAt === undefined ? {} : { heldAt }),
@@ -106,12 +106,13 @@ function toNode(
 
 /** Undefined if the scene knows the machine as a member. */
 export function findNewcomer(
-  { nodes, former = [] }: Scene,
+  { nodes, formerIds = {} }: Scene,
   { name, instanceId }: Pick<NodeSnapshot, 'name' | 'instanceId'>,
 ): Newcomer | undefined {
   const known = nodes[name];
   if (known?.instanceId === instanceId) return known.isNew;
-  return known?.isNew ?? (known !== undefined || former.includes(name) ? 'replaced' : 'added');
+  const formerId = known === undefined || known.isNew !== undefined ? formerIds[name] : known.instanceId;
+  return formerId === undefined || formerId === instanceId ? 'added' : 'replaced';
 }
 
 /** Undefined: it can't be told now, for example during an election. */

@@ -61,8 +61,8 @@ export const header = (...names: readonly string[]): HTMLElement =>
   element('tr', {}, ...names.map((name) => element('th', { scope: 'col' }, name)));
 
 const describeCoverage = (share: number): string =>
-  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)}% of this period. Nothing is measured while VS Code is closed; ` +
-  'those times are left blank and do not count as outages.';
+  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)}% of this period, at most once a minute, so a shorter outage may be missing. ` +
+  'Blank times were not measured, and do not count as outages. Measuring needs an open VS Code, and begins when a router or app first answers.';
 
 /** Outages are taller than the measured time, so that colour is not needed to see them. */
 function drawPeriods(periods: readonly Period[], { from, to }: Range, label: string): SVGElement {

@@ -1,12 +1,14 @@
 import type { App, AppProcess } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/units';
-import { describeUnitState } from '../rows/unitSummary';
+import { countRunning, describeUnitState, summarizeBriefly } from '../rows/unitSummary';
 import type { Process, ProcessId, ProcessState } from '../../core/model/processes';
 
 /** A process as the tree shows it. */
 export interface ShownProcess extends ProcessId, Pick<Process, 'unit' | 'node' | 'machineId'> {
   readonly health: UnitHealth;
+  /** The same as `health`, unless that is `stale`. */
+  readonly lastHealth: UnitHealth;
   /** `running`, `activating start-pre`. */
   readonly state: string;
   readonly isStopping?: boolean;
@@ -40,23 +42,29 @@ export function processesOf(cluster: Running, app: string, known: readonly AppPr
   const others = known
     .filter(({ state }) => state !== 'destroyed')
     .filter(({ type, number }) => !observed.some((process) => process.type === type && process.number === number))
-    .map((process): ShownProcess =>
-      cluster.unitsSeenAt === undefined
-        ? { ...process, app, health: HEALTHS[process.state] ?? 'starting' }
-        : { ...process, app, health: 'stale', state: `last seen ${process.state}` },
-    );
+    .map((process): ShownProcess => {
+      const lastHealth = HEALTHS[process.state] ?? 'starting';
+      return cluster.unitsSeenAt === undefined
+        ? { ...process, app, lastHealth, health: lastHealth }
+        : { ...process, app, lastHealth, health: 'stale', state: `last seen ${process.state}` };
+    });
   return [...observed, ...others].sort(
     (a, b) => compare(a.type, b.type) || a.number - b.number || compare(a.release, b.release),
   );
 }
 
 /** If a unit runs the process, its state is shown, because it has more detail. */
-export function showProcess({ units }: Running, process: Process): ShownProcess {
-  const { state, isStale } = process;
+export function showProcess({ units, unitsSeenAt }: Running, process: Process): ShownProcess {
+  const { state } = process;
+  // One that had no node may have got one since.
+  const isStale = process.isStale || unitsSeenAt !== undefined;
   const unit = units.find(({ name, machineId }) => name === process.unit && machineId === process.machineId);
+  const lastHealth =
+    unit === undefined ? healthOfProcess({ ...process, isStale: false }) : healthOf({ ...unit, isStale: false });
   return {
     ...process,
-    health: unit === undefined ? healthOfProcess(process) : healthOf(unit),
+    lastHealth,
+    health: isStale ? 'stale' : lastHealth,
     state: unit === undefined ? `${isStale ? 'last seen ' : ''}${STATES[state]}` : describeUnitState(unit),
     isStopping: state === 'stopping' && !isStale,
   };
@@ -76,16 +84,16 @@ export function healthsOf({ structure }: App, processes: readonly ShownProcess[]
     });
 }
 
-/** The apps that the controller listed. When it does not answer, also those whose processes run. */
-export function appsToShow(
-  listed: readonly App[],
-  isCurrent: boolean,
-  { processes = [] }: Pick<Running, 'processes'>,
-): readonly App[] {
-  if (isCurrent) return listed;
-  const running = new Set(processes.map(({ app }) => app));
-  const others = [...running].filter((id) => !listed.some((app) => app.id === id));
-  return [...listed, ...others.map((id) => ({ id, owner: '', structure: {} }))].sort((a, b) => compare(a.id, b.id));
+/** `3 of 4 running`. While no process can be confirmed, they may all be running, so it is `last known 4 of 4`. */
+export function summarizeProcesses(
+  cluster: Running,
+  app: App,
+  processes: readonly ShownProcess[],
+  only?: string,
+): string {
+  if (cluster.unitsSeenAt === undefined) return summarizeBriefly(healthsOf(app, processes, only));
+  const known = processes.map((process) => ({ ...process, health: process.lastHealth }));
+  return `last known ${countRunning(healthsOf(app, known, only))}`;
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -3,7 +3,14 @@ import { appRedisRows } from '../redis/redisRows';
 import { hasAbility } from '../../core/model/abilities';
 import { APP_FILE } from '../../core/model/appFile';
 import { describePublicPaths } from '../../core/model/appPaths';
-import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
+import {
+  appsToShow,
+  hasPlatform,
+  type App,
+  type AppDetails,
+  type AppRelease,
+  type ClusterApps,
+} from '../../core/model/apps';
 import { joinNames } from '../../core/model/format';
 import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -12,9 +19,9 @@ import { menuSuffix } from '../needs';
 import { platformWords } from '../platformWords';
 import { appTarget, Target } from '../target';
 import { age, lastSeen, READING } from '../words';
-import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
+import { healthsOf, processesOf, summarizeProcesses, type ShownProcess } from './appProcesses';
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
-import { describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
+import { describeDataAtRisk, describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
 import { appSettingsRows } from './appSettingsRows';
 import { configRow } from './configRow';
 import { domainsRow } from '../router/domainsRow';
@@ -22,7 +29,7 @@ import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/f
 import { groupIcon, UNIT_ICONS } from '../rows/icons';
 import { Row, fitParts } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
-import { summarizeUnits, worstHealth, summarizeBriefly } from '../rows/unitSummary';
+import { summarizeUnits, worstHealth } from '../rows/unitSummary';
 import { appDatabaseRows } from '../database/databaseRows';
 import { describeJobTrouble, healthsOfJobs, jobRows } from '../jobs/jobRows';
 
@@ -130,12 +137,13 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     id: `${cluster.id}/app/${app.id}`,
     label: app.id,
     description: [
+      ...describeDataAtRisk(app),
       ...(isBuilding ? ['building'] : []),
       ...describeFolderTrouble(app),
       ...describeIncidents(app),
       ...describeJobTrouble(app),
       ...describeWarnings(app),
-      healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
+      healths.length === 0 ? 'no processes' : summarizeProcesses(cluster, app, processes),
       ...describeVisibility(app),
       ...(app.isPaused === true ? ['paused'] : []),
       ...(app.differsFromFile ? [`differs from ${APP_FILE} in ${joinNames(app.differsFromFile)}`] : []),
@@ -165,15 +173,19 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     // The details are read while the row is open.
     children: () => {
       const details = operator.apps.detailsOf(cluster.id, app.id);
+      const isUnreadable = details === undefined && operator.apps.appsOf(cluster.id)?.problem !== undefined;
+      const detailRows = [
+        releasesRow(cluster, app.id, details),
+        domainsRow(cluster, app, details),
+        configRow(cluster, app.id, details),
+      ];
       return [
         ...failedRequestRows(cluster, app),
         ...incidentRows(cluster, app),
         ...warningRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         ...jobRows(cluster, app),
-        releasesRow(cluster, app.id, details),
-        domainsRow(cluster, app, details),
-        configRow(cluster, app.id, details),
+        ...detailRows.map((row) => (isUnreadable ? new Row({ ...row.facts, description: 'unknown' }) : row)),
         ...appDatabaseRows(cluster, operator, app.id),
         ...appRedisRows(cluster, app.id),
         ...folderRows(cluster, app),
@@ -191,7 +203,7 @@ function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownP
     return new Row({
       id: `${cluster.id}/app/${app.id}/processes/${type}`,
       label: type,
-      description: healths.length === 0 ? 'scaled to 0' : summarizeBriefly(healths),
+      description: healths.length === 0 ? 'scaled to 0' : summarizeProcesses(cluster, app, own, type),
       icon: groupIcon('server-process', worstHealth(healths)),
       context: 'appProcesses',
       target: appTarget(cluster, { name: app.id, processType: type }),

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
-import { hasPlatform } from '../../core/model/apps';
+import { appsToShow, hasPlatform, type App } from '../../core/model/apps';
+import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Services } from './services';
@@ -37,14 +38,12 @@ export async function findApp(services: Services, call: Call, verb: string): Pro
   if (call.by === 'program') return { core, cluster, app: call.args.string('app') };
   const given = call.target?.app?.name;
   if (given !== undefined) return { core, cluster, app: given };
-  const apps = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
-    core.apps.list(cluster.id, signal),
-  );
+  const apps = await listApps(core, cluster);
   if (apps.length === 0) {
     void offerDeploy(`${cluster.name} has no apps yet.`, new Target(cluster.id));
     return undefined;
   }
-  const items = apps.map(({ id, structure }) => ({ label: id, description: describeStructure(structure) }));
+  const items = apps.map(({ id, structure }) => ({ label: id, description: describeChoice(cluster, id, structure) }));
   const app =
     items.length === 1
       ? items[0]?.label
@@ -54,6 +53,23 @@ export async function findApp(services: Services, call: Call, verb: string): Pro
   call.target = appTarget(cluster, { name: app });
   return { core, cluster, app };
 }
+
+/** While the platform can't list its apps, they are those that the tree shows. A command that needs more fails by itself. */
+async function listApps(core: Operator, cluster: ClusterSnapshot): Promise<readonly App[]> {
+  const last = core.apps.appsOf(cluster.id);
+  const known = appsToShow(last?.apps ?? [], false, cluster);
+  if (known.length > 0 && (cluster.state === 'noQuorum' || last?.problem !== undefined)) return known;
+  return await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
+    core.apps.list(cluster.id, signal),
+  ).catch((error: unknown) => {
+    if (known.length === 0 || !ClusterError.is(error, 'quorumLost')) throw error;
+    return known;
+  });
+}
+
+/** An app that is known only by its processes has no structure, although it is deployed. */
+const describeChoice = ({ processes = [] }: ClusterSnapshot, id: string, structure: App['structure']): string =>
+  Object.keys(structure).length === 0 && processes.some(({ app }) => app === id) ? '' : describeStructure(structure);
 
 /** `2 web, 1 worker`. */
 export function describeStructure(structure: Readonly<Record<string, number>>): string {

@@ -1,5 +1,5 @@
 import type { App } from '../../core/model/apps';
-import { labelOfWarning, withoutDismissed } from '../../core/model/checks';
+import { isAboutData, labelOfWarning, withoutDismissed } from '../../core/model/checks';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { UnitHealth } from '../../core/model/units';
 import { LINE_ICONS, PROBLEM_ICON } from '../rows/icons';
@@ -7,6 +7,10 @@ import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
 import { appTarget } from '../target';
 import { count } from '../words';
+
+/** The first words in the row of the app, because a narrow sidebar cuts off the end. */
+export const describeDataAtRisk = ({ warnings }: App): string[] =>
+  withoutDismissed(warnings).some(isAboutData) ? ['data at risk'] : [];
 
 /** For the row of the app: `2 warnings`. */
 export function describeWarnings({ warnings }: App): string[] {

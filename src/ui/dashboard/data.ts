@@ -1,12 +1,11 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/dashboard/closestToLimit';
-import { findPeriods, type Period } from '../../core/dashboard/availability';
+import { findPeriods, MAX_COVERED_MS, type Period } from '../../core/dashboard/availability';
 import type { Sample, NodeSample } from '../../core/dashboard/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize, formatMb } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canResize } from '../needs';
 import { NODE_STATES, isStale, lastSeen, nameState } from '../words';
-import { routerName } from '../../core/model/router';
 import {
   isBilled,
   hasControlPanel,
@@ -72,7 +71,7 @@ export interface DashboardData {
   };
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Of the last sample; 0 if there is none. */
+  /** Of the last sample, or `now` if that is too old to tell what is down now. */
   readonly lastAt: number;
   /** The times of all values, in seconds since the epoch. */
   readonly times: readonly number[];
@@ -113,12 +112,12 @@ export function describeHistory(
     ...(closest === undefined ? {} : { closest }),
     now,
     ...(traffic && { traffic }),
-    lastAt: last?.at ?? 0,
+    lastAt: last !== undefined && now - last.at <= MAX_COVERED_MS ? last.at : now,
     times: points.map(({ at }) => at / 1000),
     nodes: [...names].map((name) => describeNode(cluster, name, points)),
     targets: [...findPeriods(samples)]
       .sort(([a], [b]) => compareTargets(a, b))
-      .map(([target, periods]) => ({ name: nameOf(target, cluster), periods })),
+      .map(([target, periods]) => ({ name: nameOf(target), periods })),
   };
 }
 
@@ -184,12 +183,11 @@ function compareTargets(a: string, b: string): number {
   return byKind === 0 ? a.localeCompare(b, 'en', { numeric: true }) : byKind;
 }
 
-/** `App shop`, `Router 3 (deis-4)`. */
-function nameOf(target: string, cluster: ClusterSnapshot): string {
+/** `App shop`, `Router on deis-4`. A router that was stored by its number may have run on any node. */
+function nameOf(target: string): string {
   const [kind, name = ''] = target.split(/\/(.*)/s);
   if (kind !== 'router') return `App ${name}`;
-  const node = cluster.units.find((unit) => routerName(cluster, unit.name) === name)?.node;
-  return `Router ${name}${node === undefined ? '' : ` (${node})`}`;
+  return /^\d+$/.test(name) ? `Router ${name}` : `Router on ${name}`;
 }
 
 /** `reporting` is the number of nodes whose values are current. */

@@ -61,7 +61,7 @@ export function describeQuorum(
 
 const describeLine = ({ id, at, isExact, text }: Line): LineData => ({
   id,
-  time: `${isExact ? '' : 'about '}${new Date(at).toISOString().slice(11, 19)}`,
+  time: `${isExact ? '' : 'before '}${new Date(at).toISOString().slice(11, 19)}`,
   text,
 });
 

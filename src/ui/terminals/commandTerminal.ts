@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import type { CommandTerminal } from '../../core/ports/apps';
-import { isCancelled } from '../../core/model/errors';
+import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';
 import { BaseTerminal, CTRL_C, isCloseKey, TypedAhead } from './baseTerminal';
@@ -17,7 +17,7 @@ export class AppCommandTerminal extends BaseTerminal implements vscode.Pseudoter
   /** VS Code drops output that is written before the terminal has opened. */
   readonly #opened = new Promise<void>((resolve) => (this.#onOpen = resolve));
 
-  /** `work` resolves with the exit code. Its error is shown, and thrown again. */
+  /** `work` resolves with the exit code. Its error is shown and thrown again, except for a lost connection, which concerns only this terminal. */
   async run(work: (context: OperationContext) => Promise<number>): Promise<void> {
     await this.#opened;
     try {
@@ -25,6 +25,10 @@ export class AppCommandTerminal extends BaseTerminal implements vscode.Pseudoter
       const exitCode = await work({ signal: this.#cancel.signal, report: (text) => this.note(text) });
       this.#end(`The command exited with code ${exitCode}.`);
     } catch (error) {
+      if (this.#shell !== undefined && ClusterError.is(error, 'sshClosed')) {
+        this.#end(`${error.message} This session has ended. Run the command again to start a new one.`);
+        return;
+      }
       this.#end(isCancelled(error) || !(error instanceof Error) ? 'Cancelled.' : error.message);
       throw error;
     }

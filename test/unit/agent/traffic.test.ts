@@ -158,11 +158,45 @@ describe('The counts of requests', () => {
     const recent = new RecentRequests();
     const peers = { living: ['a'], lastReport: () => ({ requests: [recent.summarize('shop')] }) };
     const isHeldBack = (createdAt: number, maintainedAt: number) =>
-      judgeRequests({ name: 'shop', releases: [{ createdAt }] } as never, peers as never, maintainedAt).isUnclear;
+      judgeRequests({ name: 'shop', releases: [{ createdAt }] } as never, peers as never, { maintainedAt }).isUnclear;
     recent.add({ requests: 40, failed: 40, totalMs: 0 });
     assert.equal(isHeldBack(MIDNIGHT, 0), false);
     t.mock.timers.tick(40_000);
     assert.deepEqual([isHeldBack(MIDNIGHT, 0), isHeldBack(0, MIDNIGHT), isHeldBack(0, 0)], [true, true, false]);
+  });
+
+  // v6 works. After 90 s a node is lost, and requests fail for 20 s. The node is back when they are judged.
+  it("don't blame a release for an outage, and end when the app has recovered", (t) => {
+    t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+    const recent = new RecentRequests();
+    const peers = { living: ['a'], lastReport: () => ({ requests: [recent.summarize('shop')] }) };
+    const app = { name: 'shop', releases: [{ version: 6, createdAt: MIDNIGHT }] };
+    const judge = (calmSince: number) => {
+      const { failures, hasRecovered } = judgeRequests(app as never, peers as never, { calmSince });
+      return [failures?.release, hasRecovered];
+    };
+    const outageEnd = MIDNIGHT + 150_000;
+    t.mock.timers.tick(110_000);
+    recent.add({ requests: 32, failed: 13, totalMs: 0 });
+    assert.deepEqual(
+      [judge(outageEnd), judge(0)],
+      [
+        [undefined, false],
+        [6, false],
+      ],
+    );
+
+    t.mock.timers.tick(35_000);
+    assert.deepEqual(
+      [judge(outageEnd), judge(0)],
+      [
+        [undefined, true],
+        [6, false],
+      ],
+      'without visitors',
+    );
+    recent.add({ requests: 10, failed: 0, totalMs: 0 });
+    assert.deepEqual(judge(0), [6, true], 'after good answers');
   });
 
   // Each pair is one minute's requests and failures. v7 is released after the second minute, and v8 after the fourth.

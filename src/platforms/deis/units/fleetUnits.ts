@@ -3,6 +3,7 @@ import type { Units } from '../../../core/ports/admin';
 import { getUnit } from '../clients/anyNode';
 import { onHealthyMember } from '../clients/etcdMembers';
 import type { UnitOption } from '../model/units';
+import { readLoadedFile } from './nodeCopies';
 import { unitPlan, unknownUnit } from './unitSteps';
 
 export const fleetUnits: Units = {
@@ -13,9 +14,16 @@ export const fleetUnits: Units = {
   },
   steps: unitPlan,
   async readFile(run, name) {
-    const unit = await getUnit(run, name);
-    if (unit === undefined) throw unknownUnit(name);
-    return renderUnitFile(unit.options);
+    try {
+      const unit = await getUnit(run, name);
+      if (unit !== undefined) return renderUnitFile(unit.options);
+    } catch (error) {
+      run.signal.throwIfAborted();
+      const loaded = await readLoadedFile(run, name);
+      if (loaded === undefined) throw error;
+      return loaded;
+    }
+    throw unknownUnit(name);
   },
 };
 

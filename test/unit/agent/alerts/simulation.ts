@@ -132,7 +132,13 @@ export class Simulation {
         ...this.reports[nodeAt(address)],
       }),
     };
-    const agent = { address: addressOf(node), alerts: {}, view: {}, peers } as unknown as Agent;
+    const agent = {
+      address: addressOf(node),
+      alerts: {},
+      view: {},
+      peers,
+      outages: { calmSince: () => 0 },
+    } as unknown as Agent;
     const watch = new AlertWatch(agent, ledger, {
       changeRecord: (edit) => {
         if (this.refusesWrites || !this.#voters().includes(node)) return Promise.reject(new Error('no leader'));

@@ -15,6 +15,7 @@ import {
   type Build,
 } from '../../../../src/agent/cluster/records';
 import { RECORD } from '../../../../src/agent/cluster/recordStore';
+import { Outages } from '../../../../src/agent/checks/outages';
 import { ImageStore } from '../../../../src/agent/deploy/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
 import { IdleTimeoutError, transport, type RequestOptions, type Target } from '../../../../src/agent/system/http';
@@ -68,6 +69,7 @@ export class FakeNode implements Machine {
       address,
       view,
       peers,
+      outages: new Outages(),
       traffic: { addLines },
       images: new ImageStore(view, peers),
       news: new Changes(),

@@ -49,9 +49,13 @@ describe('Measuring availability', () => {
   });
   after(() => router.close());
   const first = { name: 'router/1', address: '203.0.113.1' };
+  const expecting = (...sites: { name: string; address?: string }[]) => ({
+    sites: sites.map((site) => ({ ...site, isExpected: true })),
+    wanted: sites.length,
+  });
 
   it('Each sample asks routers for their health check, and apps by their host name through a router that answers', async () => {
-    const routers = [{ name: 'router/2', address: '203.0.113.2' }, { name: 'router/3' }, first];
+    const routers = expecting({ name: 'router/2', address: '203.0.113.2' }, { name: 'router/3' }, first);
     const apps = ['shop', 'empty', 'gone'].map((name) => ({ name, host: `${name}.example.com` }));
 
     assert.deepEqual(await measure(provider, { routers, apps }, signal), {
@@ -64,35 +68,50 @@ describe('Measuring availability', () => {
 
   it('Availability does not count one lost request as an outage', async () => {
     failures = 1;
-    assert.deepEqual(await measure(provider, { routers: [first], apps: [] }, signal), { up: ['router/1'], down: [] });
+    assert.deepEqual(await measure(provider, { routers: expecting(first), apps: [] }, signal), {
+      up: ['router/1'],
+      down: [],
+    });
   });
 
   it('Apps do not count as down while the platform is stopped or uninstalled, so that no router should run', async () => {
     const apps = [{ name: 'shop', host: 'shop.example.com' }];
-    assert.deepEqual(await measure(provider, { routers: [], apps }, signal), { up: [], down: [] });
+    assert.deepEqual(await measure(provider, { routers: expecting(), apps }, signal), { up: [], down: [] });
   });
 
   it('The history measures nothing while this computer is offline', async () => {
-    const routers = [{ name: 'router/2', address: '203.0.113.2' }];
+    const routers = expecting({ name: 'router/2', address: '203.0.113.2' });
     assert.deepEqual(await measure(provider, { routers, apps: [] }, signal), { up: [], down: ['router/2'] });
 
     const getAccount = (): Promise<never> =>
       Promise.reject(new ClusterError('No answer.', { code: 'cloudUnavailable' }));
     const offline = { ...provider, cloud: { ...provider.cloud, getAccount } };
     assert.equal(await measure(offline, { routers, apps: [] }, signal), undefined);
-    assert.equal(await measure(offline, { routers: [], apps: [] }, signal), undefined);
+    assert.equal(await measure(offline, { routers: expecting(), apps: [] }, signal), undefined);
   });
 
-  it('Availability includes the routers that fleet should run, but not those that the user has stopped', () => {
-    const unit = (number: number): string => `deis-router@${number}.service`;
+  const unit = (number: number): string => `deis-router@${number}.service`;
+  /** Only deis-1 answers. `places` are the nodes of the routers 1, 2 and so on, as fleet last told them. */
+  function measureAt(places: readonly (string | undefined)[], before: string[], stopped: string[] = []) {
     const cluster = {
-      nodes: [{ name: 'deis-1', publicAddress: '203.0.113.1' }],
-      units: [unitSeen(unit(1), 'active running'), unitSeen(unit(3), 'inactive dead'), unitSeen('etcd.service', 'x y')],
-      missingUnits: [unit(2)],
+      nodes: [1, 2, 3].map((i) => ({ name: `deis-${i}`, publicAddress: `203.0.113.${i}` })),
+      units: places.flatMap((node, i) => (node ? { ...unitSeen(unit(i + 1), 'active running'), node } : [])),
+      missingUnits: places.flatMap((node, i) => (node ? [] : unit(i + 1))),
       software: DEIS,
-      platform: { state: 'complete', missing: [], stopped: [unit(3)] },
+      platform: { state: 'complete', missing: [], stopped },
     } as unknown as ClusterSnapshot;
+    return measure(provider, { routers: routersOf(cluster, before), apps: [] }, signal);
+  }
 
-    assert.deepEqual(routersOf(cluster), [first, { name: 'router/2' }]);
+  it('The outage of a router belongs to the node on which it ran, also while it waits for another one', async () => {
+    const outage = { up: ['router/deis-1'], down: ['router/deis-3'] };
+    assert.deepEqual(await measureAt(['deis-3', 'deis-1'], []), outage);
+    assert.deepEqual(await measureAt([undefined, 'deis-1'], ['router/deis-1', 'router/deis-3']), outage);
+  });
+
+  it('A router that has moved, or that the user has stopped, has no outage', async () => {
+    const none = { up: ['router/deis-1'], down: [] };
+    assert.deepEqual(await measureAt(['deis-3'], ['router/deis-3']), none, 'fleet last saw it on deis-3');
+    assert.deepEqual(await measureAt(['deis-1', 'deis-2'], ['router/deis-2'], [unit(2)]), none);
   });
 });

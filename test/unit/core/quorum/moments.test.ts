@@ -13,6 +13,7 @@ import type { PlatformRun } from '../../../../src/core/ports/platform';
 const MINUTE = 60_000;
 const clock = new FakeTime();
 const NOW = clock.now();
+const WATCHED = { since: NOW - 10 * MINUTE, quorumSince: NOW - 10 * MINUTE };
 
 /** Deis-2 was powered off 8 minutes ago and on again 6 minutes ago. The timeline has told both. */
 const actions: readonly MachineAction[] = [
@@ -35,7 +36,7 @@ async function readOff(news: { actions?: readonly MachineAction[]; fault?: Fault
     log: { debug: (text: string) => assert.fail(text) },
   };
   const change = { kind: 'node', node: 'deis-2', from: 'up', to: 'off' } as const;
-  return await readMoment(run as unknown as PlatformRun, change, { scene, comparedAt: NOW - 5 * MINUTE });
+  return await readMoment(run as unknown as PlatformRun, change, { scene, comparedAt: NOW - 5 * MINUTE }, WATCHED);
 }
 
 describe('The time of a line in the timeline', () => {
@@ -58,7 +59,7 @@ describe('The time of a line in the timeline', () => {
     const before = { scene, lines: [], comparedAt: NOW - MINUTE };
     const move = { kind: 'unit', name: 'database', unit: 'a.service', from: 'deis-2', to: 'deis-3' } as const;
 
-    const { lines } = await describeChanges(run, { before, after: scene, changes: [move] });
+    const { lines } = await describeChanges(run, { before, after: scene, changes: [move], watched: WATCHED });
 
     assert.equal(lines[0]?.text, 'database moved to deis-3 after about 30 s');
   });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { appsToShow, healthsOf, processesOf } from '../../../../src/ui/apps/appProcesses';
+import { appsToShow } from '../../../../src/core/model/apps';
+import { healthsOf, processesOf } from '../../../../src/ui/apps/appProcesses';
 import { unitSeen } from '../../../samples';
 import { inFleet } from '../../../software';
 

@@ -1,7 +1,7 @@
 /** The commands that change an app. Each checks what the editor would ask about, and then calls what the editor's request calls. */
 import { requireDomain } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
-import { parseConfigLines } from '../../core/parse/envFile';
+import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { decodeText } from '../../core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { addDomain, removeDomain } from '../apps/appCalls';
@@ -134,7 +134,6 @@ export async function setValues(operation: Operation, request: RequestOf<'config
     'A name is not valid. Use letters, digits and underscores, and put a value with several lines in quotes.';
   const parsed = parseConfigLines({ configKeyProblem: nameProblem, configValueProblem }, text);
   if ('problem' in parsed) throw refusal(`The input can't be used, so nothing was changed. ${parsed.problem}`);
-  for (const warning of parsed.warnings ?? []) stream.send({ event: 'warning', text: warning });
   return await changeValues(operation, request, parsed.values);
 }
 

@@ -1,133 +1,107 @@
-/** Reads an .env file by the rules of Docker Compose, but expands no `$`. */
-import type { AppRules } from '../model/appRules';
+/** Splits an .env file by the rules of Docker Compose, and takes the quotes of dotenv and of shells too. It expands no `$`. */
+import { describeDamage } from './text';
 
-export type EnvFile = { readonly values: ReadonlyMap<string, string> } | { readonly problem: string };
-
-/** A value as it is written. `lineOf` gives the line of its name, or that of the first such sign in it. */
-interface Written {
+/** One `NAME=value`, which may span lines if the value has quotes. */
+export interface EnvLine {
+  readonly name: string;
+  readonly value: string;
+  /** The value with `PLAIN_DOLLAR` for each dollar sign that is in single quotes or has a backslash. */
+  readonly template: string;
+  /** The value as it is written, with its quotes. */
+  readonly written: string;
+  /** What follows a value without quotes on its line. */
+  readonly comment: string;
   readonly isQuoted: boolean;
-  readonly lineOf: (sign?: string) => number;
+  /** It begins with `export`, so it was written for a shell. */
+  readonly isExported: boolean;
+  /** The number of the line that has the name. */
+  readonly number: number;
 }
 
-interface Options {
-  readonly plain?: RegExp;
-  readonly skipsBareNames?: boolean;
-  readonly onValue?: (name: string, written: Written) => unknown;
-}
+export type EnvFile =
+  { readonly values: ReadonlyMap<string, string>; readonly lines: readonly EnvLine[] } | { readonly problem: string };
+
+/** A file with this character is refused, so no value has it. */
+export const PLAIN_DOLLAR = '\0';
 
 const MAX_LENGTH = 1_000_000;
 
-/** Before the value: `export NAME = `, or `NAME: `. */
-const NAME = /([^=:\n]*)[=:]([^\S\n]*)/y;
+/** Before the value: `export NAME = `, or `NAME: `. A colon without a space is a part of the name, as in `Mail:Host`. */
+const NAME = /((?:[^=:\n]|:(?=\S))*)(?:=|:(?!\S))([^\S\n]*)/y;
 const BLANK_OR_COMMENT = /\s+|#[^\n]*/y;
 /** Compose takes the value of such a line from the shell. */
 const BARE_NAME = /(?<=^[^\S\n]{0,80})(?:export )?[\w.]+[^\S\n]*$/my;
-const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
+/** Shells write a quote within single quotes as `'\''` or `'"'"'`. */
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:'\\''|'"'"'|[^'\\]|\\.)*'|`[^`]*`/sy;
 const REST_OF_LINE = /[^\n]*/y;
 
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
-/**
- * A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. With `plain`, the values
- * are templates: a dollar sign is doubled if it is in single quotes, has a backslash, or matches `plain`.
- */
-export function parseEnvFile(given: string, { plain, skipsBareNames = false, onValue }: Options = {}): EnvFile {
+/** A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. */
+export function parseEnvFile(given: string, { skipsBareNames = false } = {}): EnvFile {
   if (given.length > MAX_LENGTH) {
     return { problem: `The text has ${given.length} characters, but the limit is ${MAX_LENGTH}.` };
   }
   const text = given.replaceAll(/\r\n?/g, '\n');
-  const values = new Map<string, string>();
+  const damaged = text.split('\n').findIndex((line) => line.includes('\0'));
+  if (damaged >= 0) return { problem: `Line ${damaged + 1} ${describeDamage('\0') ?? ''}.` };
+
+  const lines: EnvLine[] = [];
   let at = 0;
+  let line = 1;
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
     const found = pattern.exec(text);
     at += found?.[0].length ?? 0;
+    line += (found?.[0] ?? '').split('\n').length - 1;
     return found;
   };
-  const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
-  const refuse = (problem: string): EnvFile => ({ problem: `Line ${lineAt(at)} ${problem}` });
+  const refuse = (problem: string): EnvFile => ({ problem: `Line ${line} ${problem}` });
+  const refuseRest = (): EnvFile =>
+    refuse('has text after the closing quote. Put the whole value in quotes of a kind that it does not contain.');
 
-  let closedAt = -1;
+  let closedOn = 0;
   while (at < text.length) {
     if (take(BLANK_OR_COMMENT) !== null || (skipsBareNames && take(BARE_NAME) !== null)) continue;
     const [start, head = '', blank = ''] = take(NAME) ?? [];
-    if (start === undefined) {
-      return closedAt < 0 || text.slice(closedAt, at).includes('\n')
-        ? refuse('has no "=". Enter NAME=value, one on each line.')
-        : refuse('has text after the closing quote. Put the whole value in quotes, and \\ before a quote in it.');
-    }
+    if (start === undefined)
+      return closedOn === line ? refuseRest() : refuse('has no "=". Enter NAME=value, one on each line.');
     const name = head.trim().replace(/^export\s+/, '');
-    const from = at - start.length;
-    const isQuoted = /["']/.test(text.charAt(at));
-    onValue?.(name, { isQuoted, lineOf: (sign = '') => lineAt(text.indexOf(sign, from)) });
-    if (isQuoted) {
-      const quoted = take(QUOTED)?.[0];
-      if (quoted === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
-      values.set(name, unquote(plain === undefined ? quoted : asTemplate(quoted, plain)));
-      closedAt = at;
-    } else {
-      values.set(name, doubled(withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''), plain));
-    }
+    const facts = { name, number: line, isExported: name !== head.trim() };
+    const isQuoted = /["'`]/.test(text.charAt(at));
+    const rest = take(isQuoted ? QUOTED : REST_OF_LINE)?.[0];
+    if (rest === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
+    if (isQuoted && /[^\s#]/.test(text.charAt(at))) return refuseRest();
+    if (isQuoted) closedOn = line;
+    const written = isQuoted ? rest : withoutComment(rest, blank !== '');
+    const template = isQuoted ? unquote(written) : written;
+    const value = template.replaceAll(PLAIN_DOLLAR, '$$');
+    lines.push({ ...facts, value, template, written, comment: rest.slice(written.length), isQuoted });
   }
-  return { values };
+  return { values: new Map(lines.map(({ name, value }) => [name, value])), lines };
 }
 
-/** `a#b` and `#fff` are values. `NAME= # fill in` has none, as Compose's manual says, although its program keeps the comment. */
-const withoutComment = (value: string, isAfterBlank: boolean): string =>
-  isAfterBlank && /^#+(?:\s|$)/.test(value) ? '' : (value.split(/\s#/, 1)[0] ?? '').trimEnd();
-
-const doubled = (text: string, signs: RegExp | undefined): string =>
-  signs === undefined ? text : text.replaceAll(signs, '$&$&');
-
-function asTemplate(quoted: string, plain: RegExp): string {
-  if (quoted.startsWith("'")) return doubled(quoted, /\$/g);
-  const parts = quoted.split(/(\\.)/s);
-  return parts.map((part, index) => (part === '\\$' ? '$$' : index % 2 === 0 ? doubled(part, plain) : part)).join('');
+/**
+ * `a#b` and `#fff` are values, and so is a `#` within the double quotes of JSON. `NAME= # fill in` has none, as Compose's manual says,
+ * although its program keeps the comment.
+ */
+function withoutComment(rest: string, isAfterBlank: boolean): string {
+  if (isAfterBlank && /^#+(?:\s|$)/.test(rest)) return '';
+  const comment = [...rest.matchAll(/(?<![\\\d])"(?:[^"\\]|\\.)*"|\s#/g)].find(([found]) => !found.startsWith('"'));
+  return rest.slice(0, comment?.index).trimEnd();
 }
 
 function unquote(quoted: string): string {
   const inner = quoted.slice(1, -1);
-  if (quoted.startsWith("'")) return inner.replaceAll(/\\./gs, (pair) => (pair === "\\'" ? "'" : pair));
-  return inner.replaceAll(/\\(0[0-3][0-7]{2}|[abfnrtv$"\\])/g, (_pair, code: string) =>
-    code.startsWith('0') ? String.fromCharCode(parseInt(code, 8)) : (ESCAPES[code] ?? code),
-  );
-}
-
-export type ParsedConfig =
-  | { readonly values: Readonly<Record<string, string>>; readonly warnings?: readonly string[] }
-  | { readonly problem: string };
-
-/** A decoder puts it in place of bytes that are not in its encoding. */
-const DAMAGED = '\uFFFD';
-const SECOND_VALUE = /\s[A-Z][A-Z\d_]*=/;
-
-/** Reads the lines of an .env file, and checks that the platform can pass each value to an app. */
-export function parseConfigLines(
-  rules: Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>,
-  text: string,
-): ParsedConfig {
-  const written = new Map<string, Written>();
-  const parsed = parseEnvFile(text, { onValue: (name, how) => written.set(name, how) });
-  if ('problem' in parsed) return parsed;
-  const { values } = parsed;
-  const warnings: string[] = [];
-  for (const [key, { isQuoted, lineOf }] of written) {
-    const value = values.get(key) ?? '';
-    if ((key + value).includes(DAMAGED))
-      return {
-        problem: `Line ${lineOf(DAMAGED)} has a character that is not UTF-8, or that is already damaged. Save the text as UTF-8, and type that character again.`,
-      };
-    if (/^["']/.test(key))
-      return { problem: `Line ${lineOf()} begins with a quote, which "echo" of cmd.exe keeps. Leave the quotes out.` };
-    const problem = rules.configKeyProblem(key) ?? rules.configValueProblem(value, key);
-    if (problem !== undefined) return { problem: /[\r\n]/.test(text) ? `Line ${lineOf()}: ${problem}` : problem };
-    if (!isQuoted && SECOND_VALUE.test(value) && warnings.length === 0)
-      warnings.push(
-        `Line ${lineOf()} sets only ${key}, and the whole rest of the line is its value. To set several values, put each on its own line.`,
-      );
-  }
-  if (values.size === 0) return { problem: 'Enter NAME=value.' };
-  return { values: Object.fromEntries(values), ...(warnings.length > 0 && { warnings }) };
+  if (quoted.startsWith('`')) return inner;
+  if (quoted.startsWith("'"))
+    return inner
+      .replaceAll(/'\\''|'"'"'|\\./gs, (part) => (part.endsWith("'") ? "'" : part))
+      .replaceAll('$', PLAIN_DOLLAR);
+  return inner.replaceAll(/\\(0(?!000)[0-3][0-7]{2}|[abfnrtv$"\\])/g, (_pair, code: string) => {
+    if (code === '$') return PLAIN_DOLLAR;
+    return code.startsWith('0') ? String.fromCharCode(parseInt(code, 8)) : (ESCAPES[code] ?? code);
+  });
 }
 
 const quote = (value: string): string =>

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { parseConfigLines, type ParsedConfig } from '../../core/parse/envFile';
+import { parseConfigLines, type ParsedConfig } from '../../core/deploy/env/configLines';
 import type { AppRules } from '../../core/model/appRules';
 import { breakLinks } from '../breakLinks';
 import { showInputBox } from '../dialogs';

@@ -1,7 +1,7 @@
 import { readFile, readlink, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { parseConfigLines } from '../../core/parse/envFile';
+import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';

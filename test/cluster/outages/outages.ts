@@ -138,9 +138,8 @@ async function recoverAndReplace(
   await t.test("that copy has Swarm's log and the apps' values, and only root can read it", async () => {
     for (const { name } of returning) {
       const inCopy = (script: string) => shell(name, `cd /var/lib/docker/swarm-before-recovery-*; ${script}`);
-      assert.deepEqual(parseEnvFile(await inCopy(`cat ${SITE}.env`)), {
-        values: new Map(Object.entries(SAVED_VALUES)),
-      });
+      const saved = parseEnvFile(await inCopy(`cat ${SITE}.env`));
+      assert.deepEqual('values' in saved ? Object.fromEntries(saved.values) : saved, SAVED_VALUES);
       assert.equal(await inCopy('stat -c %a .'), '700');
       assert.match(await inCopy('ls raft/*'), /\.wal/);
     }

@@ -1,22 +1,13 @@
 /** Which values of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
 import path from 'node:path';
-import { isPublicName, isSecretName } from '../../model/buildValues';
+import { showsSecret } from '../../hiding/showsSecret';
+import { isPublicName } from '../../model/buildValues';
 import { joinNames } from '../../model/format';
 import { ENV_FILES } from '../source/publicValues';
 
-const SHORT_PASSWORD =
-  /(?:(?:^|_|DB|ADMIN|ROOT|USER|PG|SQL|MAIL|SMTP)(?:PWD?|PASS|PASSW|PASSWRD|PSWD?)|PASSPHRASE|PASSCODE|SECRETKEY|PEPPER)$/i;
-
-/** It takes more names than `isSecretName`, by which a program can be refused, such as `DB_PW` and `SMTP_PASSWORD_2`. */
-function mayBeSecret(name: string, text: string): boolean {
-  if (/^(?:true|false)$/i.test(text)) return isSecretName(name);
-  const stem = name.replace(/_?\d{1,9}$/, '');
-  return isSecretName(stem) || (SHORT_PASSWORD.test(stem) && !isPublicName(name));
-}
-
 /** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */
 export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
-  mayBeSecret(name, text) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
+  showsSecret([name, text]) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
 
 const MODE = /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i;
 const DEBUG = /(?:^|(?<!(?:^|_)(?:NO|DISABLE))_)DEBUG(?:_MODE|_ENABLED)?$/i;

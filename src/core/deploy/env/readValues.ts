@@ -1,24 +1,26 @@
 /** Reads the values of a file such as `.env`. */
 import { invalidInput } from '../../model/errors';
-import { parseEnvFile } from '../../parse/envFile';
+import { parseEnvFile, PLAIN_DOLLAR } from '../../parse/envFile';
 import { interpolate, UNSET, type Variables } from './interpolate';
 
 export const EXAMPLE_FILE =
   /^(?:\.?env[.-](?:local\.|production\.)?(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
 export const MAX_VALUES = 1000;
+const LONE_DOLLAR = /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g;
 
 /**
  * Compose fills in `$NAME` from the lines above and from `outer`. Without `outer`, the file is for a library such as dotenv, which
  * leaves a lone dollar sign alone. @throws ClusterError invalidInput
  */
 export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
-  const plain = outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g;
-  const parsed = parseEnvFile(text, { plain, skipsBareNames: true });
+  const parsed = parseEnvFile(text, { skipsBareNames: true });
   if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
-  if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
+  if (parsed.lines.length > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
   const values = new Map<string, string>();
   const known = new Map(outer);
-  for (const [name, template] of parsed.values) {
+  for (const { name, template: written } of parsed.lines) {
+    const marked = outer === undefined ? written.replaceAll(LONE_DOLLAR, PLAIN_DOLLAR) : written;
+    const template = marked.replaceAll(PLAIN_DOLLAR, () => '$$');
     values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
     known.set(name, values.get(name) ?? '');
   }

@@ -2,6 +2,7 @@
 import { isPublicName } from '../../model/buildValues';
 import { ClusterError, invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
+import { describeDamage } from '../../parse/text';
 import type { FolderReader } from '../../ports/programs';
 
 type Values = Readonly<Record<string, string>>;
@@ -16,14 +17,16 @@ const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*))?\}/g;
 
 /** @throws ClusterError invalidInput */
 function parsePublicValues(text: string): Values {
-  if (!text.split(/\W+/).some(isPublicName)) return {};
+  if (!text.replaceAll('\0', '').split(/\W+/).some(isPublicName)) return {};
   // The parser would remove the backslash that makes a dollar sign plain text.
-  const parsed = parseEnvFile(text.replaceAll('\\$', '\0'), { skipsBareNames: true });
+  const parsed = parseEnvFile(text.replaceAll('\\$', '\x01'), { skipsBareNames: true });
   if ('problem' in parsed) throw invalidInput(parsed.problem);
-  const values = [...parsed.values].filter(([name]) => isPublicName(name));
-  return Object.fromEntries(
-    values.map(([name, value]) => [name, value.replace(/^`(.*)`$/, '$1').replaceAll('\0', () => '\\$')]),
-  );
+  const lines = parsed.lines.filter(({ name }) => isPublicName(name));
+  for (const { number, value } of lines) {
+    const damage = describeDamage(value);
+    if (damage !== undefined) throw invalidInput(`Line ${number} ${damage}.`);
+  }
+  return Object.fromEntries(lines.map(({ name, value }) => [name, value.replaceAll('\x01', () => '\\$')]));
 }
 
 /** Also reads files that .dockerignore excludes. References stay as they are. `places` are paths in the folder that end with a slash. */

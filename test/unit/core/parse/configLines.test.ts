@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseConfigLines } from '../../../../src/core/parse/envFile';
+import { parseConfigLines } from '../../../../src/core/deploy/env/configLines';
 import { decodeText } from '../../../../src/core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../../../src/protocol/rules';
 
@@ -36,9 +36,60 @@ describe('The lines that set values', () => {
     for (const text of ["'A=b' \r\n", '"A=b" \r\n']) assert.match(problemOf(text), /^Line 1 .*cmd\.exe/);
   });
 
-  it('get a warning if one seems to have two values', () => {
-    assert.match(JSON.stringify(parse('A=1 B=2\n')), /"A":"1 B=2".*Line 1 sets only A,/);
-    for (const text of ['A="1 B=2"', 'OPTIONS=-Da=b -DC=d', 'DSN=host=db user=me'])
-      assert.equal('warnings' in parse(text), false, text);
+  it('arrive as their writer meant them', () => {
+    for (const [line, value] of [
+      ['A="${APP_NAME} mail"', 'Shop mail'],
+      ['A=https://$APP_NAME/${MISSING:-en}', 'https://Shop/en'],
+      ['A=1\nA=${A}2', '12'],
+      ["A='${APP_NAME} $HOME #1'", '${APP_NAME} $HOME #1'],
+      ['A="\\${APP_NAME}"', '${APP_NAME}'],
+      ['A="one\\ntwo \\\\bin"', 'one\ntwo \\bin'],
+      ['A="^\\d+\\.\\d+$"', '^\\d+\\.\\d+$'],
+      ['A="1 B=2"', '1 B=2'],
+    ])
+      assert.deepEqual(parse(`APP_NAME=Shop\n${line}`), { values: { APP_NAME: 'Shop', A: value } }, line);
+  });
+
+  it('keep a value that only looks like a reference, a comment or a second value', () => {
+    for (const A of [
+      '$2b$10$ABC/def.$',
+      '$argon2id$v=19$m=65536,t=3,p=4$SALT$HASH',
+      'pa$$word$APP#1',
+      'django-insecure-$(x+!$a',
+      '${{database.url}}?ssl=true',
+      '{"room": "orders #5", "id": 7}',
+      '-Da=b -DC=d',
+      'Server=db;User ID=sa;',
+      'C:\\new\\bin',
+    ])
+      assert.deepEqual(parse(`A=${A}`), { values: { A } }, A);
+  });
+
+  it('are refused with the line and the cure if programs would read them in different ways', () => {
+    for (const [line, cure] of [
+      ['Mail:Host=hunter2', /Mail__Host/],
+      ['A=${hunter2}', /no line above it gives that value/],
+      ['A=hunter2:$HOME/bin', /no line above/],
+      ['A=hunter2$B\nB=1', /no line above/],
+      ['A=${Z:?hunter2}', /no line above/],
+      ['A=hunter2 #5', /single quotes/],
+      ["A={'a': 'hunter2 # 5'}", /single quotes/],
+      ['A=hunter2 B=2', /its own line/],
+      ['A=“hunter2”', /typographic/],
+      ['A="C:\\temp\\hunter2"', /control character/],
+      ['A="\\bhunter2\\b"', /control character/],
+      ['A=\\$2b\\$10\\$hunter2', /a shell would remove/],
+      ['export A=hunter2;', /a shell would remove/],
+      ['export A=$(cat hunter2)', /only a shell would run/],
+      ['export A=`cat hunter2`', /only a shell would run/],
+    ] as const) {
+      const problem = problemOf(`Z=1\n${line}`);
+      assert.match(problem, new RegExp(`^Line 2 .*${cure.source}`), line);
+      assert.doesNotMatch(problem, /hunter2/);
+    }
+  });
+
+  it('do not grow without end through references', () => {
+    assert.match(problemOf(`A=12345678\n${'A=$A$A\n'.repeat(60)}`), /^Line \d+/);
   });
 });

@@ -8,7 +8,7 @@ function read(text: string): Record<string, string> | string {
 }
 
 describe('an .env file', () => {
-  it('comments, quotes and several lines are read as docker compose config reads them', () => {
+  it('comments, quotes and several lines are read as Compose, dotenv and shells read them', () => {
     for (const [line, value] of [
       ['A=4 # one per core', '4'],
       ['A="Corner Shop" # title', 'Corner Shop'],
@@ -20,7 +20,11 @@ describe('an .env file', () => {
       ['  export A = two words  ', 'two words'],
       ['A: http://a/?b=c', 'http://a/?b=c'],
       ['A={"a": "b"}', '{"a": "b"}'],
-      ['A=`a`', '`a`'],
+      ['A=`a "b" #c`', 'a "b" #c'],
+      ['A={"room": "orders #5"} # chat', '{"room": "orders #5"}'],
+      ['A=5" disk # or 3"', '5" disk'],
+      [`export A='Ada'\\''s shop'`, "Ada's shop"],
+      [`A='Ada'"'"'s'`, "Ada's"],
       ['A="{\\"a\\": 1}"', '{"a": 1}'],
       ['A="a\\tb\\n\\\\n\\q\\0123\\$"', 'a\tb\n\\n\\qS$'],
       ["A='a\\tb\\'c\\\\'", "a\\tb'c\\\\"],
@@ -42,9 +46,9 @@ describe('an .env file', () => {
     assert.deepEqual(read('A=1\t# one\nB= # fill in\nC=   #'), { A: '1', B: '', C: '' });
   });
 
-  it('a byte order mark and the kind of line ends change nothing', () => {
+  it('the kind of line ends changes nothing', () => {
     for (const end of ['\r\n', '\r']) {
-      assert.deepEqual(read(`\uFEFFA=1 # one${end}B="2"${end}`), { A: '1', B: '2' });
+      assert.deepEqual(read(`A=1 # one${end}B="2"${end}`), { A: '1', B: '2' });
     }
   });
 
@@ -52,6 +56,8 @@ describe('an .env file', () => {
     for (const [text, problem] of [
       ['A="1\n2"\nhunter2', /^Line 3 has no "="/],
       ['A=1\r\nB="hunter2\r\nC=3', /^Line 2 has a quote that is not closed/],
+      ['A="say"hunter2=="', /^Line 1 has text after the closing quote/],
+      ['A=1\n\0B\0=\0hunter2', /^Line 2 .*UTF-16/],
       ['A="say "hunter2""', /^Line 1 has text after the closing quote/],
       [`A=${'hunter2'.repeat(200_000)}`, /the limit is 1000000/],
     ] as const) {

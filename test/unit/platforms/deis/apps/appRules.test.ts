@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseConfigLines } from '../../../../../src/core/parse/envFile';
+import { parseConfigLines } from '../../../../../src/core/deploy/env/configLines';
 import { cleanDomain, suggestAppName } from '../../../../../src/core/model/appRules';
 import { deisApps } from '../../../../../src/platforms/deis/apps/deisApps';
 

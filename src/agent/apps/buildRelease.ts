@@ -1,6 +1,6 @@
 /** Makes the image of a release, and copies it to the nodes. It changes nothing that runs. */
 import { numbersOf } from '../../core/deploy/file/changes';
-import { APP_FILE, fieldId } from '../../core/model/appFile';
+import { APP_FILE, fieldId, ifSaved } from '../../core/model/appFile';
 import { splitCommand, type AppSettings } from '../../core/model/appSettings';
 import { joinPublicFiles } from '../../core/deploy/source/publicValues';
 import { mayReachBuild } from '../../core/model/buildValues';
@@ -108,7 +108,7 @@ async function buildAndCopy(
     const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port);
     const { tag } = build;
     sayIfReplaced(stream, source.procfile?.get('web'), image, change.data.build);
-    for (const text of [...warnings, ...warnOfTypesWithoutCommand(record, build)])
+    for (const text of [...warnings, ...warnOfTypesWithoutCommand(ifSaved(record), build)])
       stream.send({ event: 'warning', text });
 
     stream.send({ event: 'step', step: 'copy', text: 'Storing the image' });

@@ -6,7 +6,7 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
 import { readPlannedApp } from './keptPlans';
-import { APP_FILE, fieldId } from '../../core/model/appFile';
+import { APP_FILE, fieldId, ifSaved } from '../../core/model/appFile';
 
 const IN_SETTINGS = 'under "Commands" in App Settings';
 
@@ -18,7 +18,8 @@ async function describeSource(
   const stored = new Map(settingsOf(app).commands.map(splitCommand)).get('release');
   if (stored === undefined) return 'That command is the release line of the Procfile.';
   if (stored !== command) return undefined;
-  if (record?.fields[fieldId('command', 'release')] === command) return `That command is "release" in ${APP_FILE}.`;
+  if (ifSaved(record)?.fields[fieldId('command', 'release')] === command)
+    return `That command is "release" in ${APP_FILE}.`;
   const planned = (await readPlannedApp(app.name).catch(fallBackTo(undefined)))?.release;
   return planned?.command === command && !planned.isDeclared
     ? `The command "${command}" was a guess of the plan. If it is wrong, correct it ${IN_SETTINGS}.`

@@ -1,7 +1,7 @@
 /** What is not hidden in an app's output, because it is no secret and hiding it would make a log unreadable. */
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { showsSecret } from '../../core/hiding/showsSecret';
-import { fieldId } from '../../core/model/appFile';
+import { fieldId, ifSaved } from '../../core/model/appFile';
 import { urlsOf, type Linked } from '../cluster/databaseLinks';
 import type { ReleaseData } from '../cluster/records';
 
@@ -14,7 +14,9 @@ export interface Hiding {
 /** Leaves out each value that is the text of its line in the release's deis.jsonc. A line with a reference differs from its value. */
 export const withoutPlainValues = (values: readonly NamedValue[], { build }: ReleaseData): Hiding['values'] =>
   values.flatMap(([name, value]) =>
-    build?.record?.fields[fieldId('value', name)] === value && !showsSecret([name, value]) ? [] : [[name, value]],
+    ifSaved(build?.record)?.fields[fieldId('value', name)] === value && !showsSecret([name, value])
+      ? []
+      : [[name, value]],
   );
 
 /** The port and the name, also with what a message about a connection has around them. In a whole URL, they stay hidden. */

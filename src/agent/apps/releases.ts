@@ -119,7 +119,7 @@ export function withRelease(
     push: push ?? pushOfImage(app, build?.tag),
     commit: build?.commit,
     cron: build?.cron,
-    file: build?.record && summarizeFile(build.record, config),
+    file: summarizeFile(build?.record, config),
   };
   const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined, file: undefined }))].slice(
     0,

@@ -1,3 +1,4 @@
+import { ifSaved } from '../../core/model/appFile';
 import { CAUSE_LINES, LastLines } from '../../core/deploy/diagnosis/lastLines';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
@@ -199,7 +200,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
         ({ text }) => text,
       );
       // A PORT in the configuration comes before the file's key.
-      const isPortOfFile = data.build.record !== undefined && data.config['PORT'] === undefined;
+      const isPortOfFile = ifSaved(data.build.record) !== undefined && data.config['PORT'] === undefined;
       const reason = explainUnreachable(listeners, portOf(data.config, data.build), startSeconds, isPortOfFile);
       const error = await unhealthy(reason, slow);
       throw new AgentError(error.code, error.message, error.lines, listeners.length === 0, error.diagnosis);

@@ -1,3 +1,4 @@
+import { describeKeptPort } from '../../core/deploy/file/withoutFile';
 import { joinNames } from '../../core/model/format';
 
 interface OfDockerfile {
@@ -5,7 +6,7 @@ interface OfDockerfile {
   readonly exposed: readonly string[];
 }
 
-/** The port of the app's Compose service: the one that the commit names, or the one that the app has to keep. */
+/** The port that the commit's deis.jsonc names, or the one that an app without that file has to keep. */
 interface OfService {
   readonly named?: number | undefined;
   readonly kept?: number | undefined;
@@ -13,14 +14,13 @@ interface OfService {
 
 /** The port of a pushed release. Undefined: the image decides. */
 export function choosePort(
+  app: string,
   { port, exposed }: OfDockerfile,
   { named, kept }: OfService,
   warn: (text: string) => void,
 ): number | undefined {
   if (named === undefined && kept !== undefined && port !== undefined && kept !== port)
-    warn(
-      `The app keeps the port ${kept} of its plan, but the Dockerfile has ${port}. If the app has moved to that, run Deploy This Folder in VS Code.`,
-    );
+    warn(describeKeptPort(app, kept, port));
   const chosen = named ?? kept ?? port;
   // The editor asks for the port in this case.
   if (chosen === undefined && exposed.filter((word) => !word.endsWith('/udp')).length > 1)

@@ -76,7 +76,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
   const hostnameOf = (node: string | undefined): string | null =>
     agent.view.known.members.find(({ address }) => address === node)?.hostname ?? null;
   // The entry of a release that an older agent has made lacks this.
-  const file = data.build?.record && summarizeFile(data.build.record, data.config);
+  const file = summarizeFile(data.build?.record, data.config);
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),

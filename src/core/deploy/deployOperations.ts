@@ -25,6 +25,7 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/plan/draftFile';
+import { describeCodeOnly } from './flow/file/codeOnly';
 import { compareFile } from './flow/file/proposeFile';
 import { readWarnings } from './flow/file/readWarnings';
 import { findFile, hasAppFile } from './flow/file/findFile';
@@ -83,6 +84,9 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         )
       );
     },
+    /** What a running app without that file would get. Undefined: it has no release. It changes nothing. */
+    readCodeOnly: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
+      describeCodeOnly(flowOf(caller), request, request.app),
     readDrafts: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
       readDrafts(flowOf(caller), request),
     readEnvValues: (folder: string) => readEnvValues(tools.folders, folder),

@@ -40,6 +40,8 @@ export const fieldsOfKind = (fields: Fields | undefined, kind: FieldKind): [name
   );
 
 export interface FileRecord {
+  /** The file was a draft that was never saved. So no message names it, and its texts may come from files that git ignores. */
+  readonly isDraft?: boolean | undefined;
   /** The name of the file's first app. The other apps are named after it. */
   readonly site: string;
   /** The key of this app in the file. */
@@ -58,3 +60,7 @@ export interface FileRecord {
   /** The commands and the health check that the app had before its first file. A rollback to that time restores them. */
   readonly before: Fields;
 }
+
+/** Undefined for the record of a draft. */
+export const ifSaved = (record: FileRecord | undefined): FileRecord | undefined =>
+  record?.isDraft === true ? undefined : record;

@@ -16,7 +16,8 @@ export async function showBlamedLine(
 ): Promise<void> {
   const { declared, request } = deployment ?? {};
   const app = declared?.apps.find(({ name }) => name === (error.failedApp ?? request?.app));
-  const line = error.fileLine ?? (declared && app && blamedLine(declared.file, app, error));
+  const line =
+    error.fileLine ?? (declared?.isDraft === false && app ? blamedLine(declared.file, app, error) : undefined);
   if (line !== undefined) await showLine(path.join(declared?.folder ?? folder, APP_FILE), line);
 }
 
@@ -28,7 +29,7 @@ export async function editAppFile(
   edits: readonly KeyEdit[],
 ): Promise<void> {
   const key = declared?.apps.find(({ name }) => name === app)?.key;
-  if (declared === undefined || key === undefined) return;
+  if (declared?.isDraft !== false || key === undefined) return;
   await saveEditors(declared.folder);
   await (await operator.get()).deploys.editAppFile(declared.folder, key, edits);
 }

@@ -54,7 +54,7 @@ export async function writeFileForUser(
   if (isWritten) {
     await showLine(file, 1);
     void showInfo(
-      `${APP_FILE} now says what ${app} has. From now on, it alone says what a deploy changes. Commit it, so that pushes and other clones use it too.`,
+      `${APP_FILE} now says what ${app} has. From now on, it alone says what a deploy changes. Check it, deploy again, and commit it, so that pushes and other clones use it too.`,
     );
     return;
   }

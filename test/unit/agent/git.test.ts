@@ -51,7 +51,7 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
     const warnings: string[] = [];
     const warn = (text: string): number => warnings.push(text);
     const prepared = await packCommit(`${folder}.git`, 'HEAD', { freeBytes, warn });
-    const port = choosePort(prepared, {}, warn);
+    const port = choosePort('shop', prepared, {}, warn);
     return { names: prepared.packed.names, port, publicValues: prepared.publicValues, warnings };
   }
 

@@ -34,6 +34,8 @@ export const laterDeployOf = (project: StoredProject): Case => ({
     assertKept('A push');
     const { builds } = cluster.memory;
     const shown = await computer.deployFromRow(APP, takingDefaults);
+    // The first button writes deis.jsonc if the app loses something without it.
+    if (cluster.memory.builds === builds) shown.push(...(await computer.deployFromRow(APP, takingDefaults)));
     assert.ok(cluster.memory.builds > builds, `The window has deployed nothing.\n${textOf(shown)}`);
     assertKept('A deploy from the window');
   },

@@ -117,6 +117,7 @@ function recordOf(file: FileSide, live: LiveApp, decided: Decided, added: Fields
   const asBefore = changes.map(({ kind, id }) => ({ kind, name: id, wanted: live.record?.fields[id] }));
   const fields = Object.fromEntries(edited(Object.entries(declaredFields(declared, named)), asBefore));
   return {
+    ...(file.isDraft === true && { isDraft: true }),
     site: (named[0] ?? declared).name,
     key: declared.key,
     fields,

@@ -1,5 +1,5 @@
 /** Compares three sides of an app: the file, the file that its release has recorded, and what it has now. It does no I/O. */
-import { FIELD_KINDS, fieldId, fieldsOfKind, type FieldKind, type Fields } from '../../model/appFile';
+import { FIELD_KINDS, fieldId, fieldsOfKind, ifSaved, type FieldKind, type Fields } from '../../model/appFile';
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
 import { variableOf } from '../../model/databaseNames';
 import { REDIS_VARIABLE } from '../../model/redis';
@@ -66,6 +66,8 @@ export interface FileSide {
   readonly named: readonly NamedApp[];
   /** Puts the addresses of the apps into a value. */
   readonly fillIn: (text: string) => string;
+  /** The file is only in memory. */
+  readonly isDraft?: boolean | undefined;
 }
 
 function judgeRemoved({ kind, name, live, recorded, isGenerated }: Sides, declared: Fields): Verdict | undefined {
@@ -85,6 +87,7 @@ function judgeCount({ id, name, text, live, recorded }: Sides, app: LiveApp, dec
   // The cluster remembers the number of a type that has left with its line.
   if (returns && recorded === undefined) return undefined;
   if ((returns || leaves) && live !== recorded) return undefined;
+  if (leaves && app.record?.isDraft === true) return undefined;
   return app.stopped.includes(name) && text !== '0' ? 'conflict' : 'change';
 }
 
@@ -114,9 +117,11 @@ function judge(sides: Sides, app: LiveApp, declared: NamedApp): Verdict | undefi
 export function compareApp(file: FileSide, app: LiveApp): Difference[] {
   const declared = declaredFields(file.declared, file.named);
   const recordedFields = app.record?.fields ?? {};
+  // The user has never seen the lines of a draft, so she has removed none of them.
+  const compared = { ...declared, ...ifSaved(app.record)?.fields };
   const now = liveFields(app);
   return FIELD_KINDS.flatMap((kind) =>
-    fieldsOfKind({ ...declared, ...recordedFields }, kind).flatMap(([name]): Difference[] => {
+    fieldsOfKind(compared, kind).flatMap(([name]): Difference[] => {
       const id = fieldId(kind, name);
       const recorded = recordedFields[id];
       const live = ONLY_RECORDED.includes(kind) ? recorded : now[id];

@@ -21,15 +21,19 @@ export interface FileSummary {
   readonly fields: Fields;
 }
 
-export const summarizeFile = (record: FileRecord, config: LiveApp['config']): FileSummary => ({
-  ownValues: [
-    ...fieldsOfKind(record.fields, 'value'),
-    ...fieldsOfKind(record.fields, 'secret').filter(([name]) => !Object.hasOwn(config, name)),
-  ].flatMap(([name]) => (isOwnValue({ record, config }, name) ? name : [])),
-  fields: Object.fromEntries(
-    Object.entries(record.fields).filter(([id]) => TITLES.some(([kind]) => id.startsWith(fieldId(kind)))),
-  ),
-});
+/** Undefined if the app has no deis.jsonc. */
+export function summarizeFile(record: FileRecord | undefined, config: LiveApp['config']): FileSummary | undefined {
+  if (record === undefined || record.isDraft === true) return undefined;
+  return {
+    ownValues: [
+      ...fieldsOfKind(record.fields, 'value'),
+      ...fieldsOfKind(record.fields, 'secret').filter(([name]) => !Object.hasOwn(config, name)),
+    ].flatMap(([name]) => (isOwnValue({ record, config }, name) ? name : [])),
+    fields: Object.fromEntries(
+      Object.entries(record.fields).filter(([id]) => TITLES.some(([kind]) => id.startsWith(fieldId(kind)))),
+    ),
+  };
+}
 
 export function nameDrift(
   { ownValues, fields }: FileSummary,

@@ -134,7 +134,7 @@ export async function followOrigin(
 }
 
 /** Only a folder between the app's own and the top of the repository can be sent. */
-function contextOf(folder: string, top: string | undefined, { top: oldTop = '', place, context }: Origin) {
+export function contextOf(folder: string, top: string | undefined, { top: oldTop = '', place, context }: Origin) {
   const isAbove = context !== undefined && !context.includes('..') && (oldTop + place).startsWith(context);
   return top === undefined || !isAbove
     ? undefined

@@ -1,15 +1,11 @@
 /** The Dockerfiles that a deploy writes into the user's folder. */
 import { invalidInput } from '../../../model/errors';
 import type { ClusterSnapshot } from '../../../model/snapshot';
-import type { FolderSource } from '../../../ports/apps';
 import { writeDraft, type WrittenDraft } from '../../guess/templates/writeDraft';
 import type { Flow } from './flow';
 
 /** By app. */
 export type Drafts = ReadonlyMap<string, WrittenDraft>;
-
-export const hasDockerfile = async ({ parts }: Flow, { folder, dockerfile }: FolderSource): Promise<boolean> =>
-  (await parts.deps.deployTools.folders.withDockerfile(dockerfile).locate(folder, 'Dockerfile')) !== undefined;
 
 /** A draft that no user has seen must not take the place of a Dockerfile of the user's. */
 async function refuseReplacing(

@@ -7,9 +7,33 @@ import { readFolder } from '../facts/folder';
 import { draftsOf, type NewFiles } from './drafts';
 import { findFallback } from './fallbacks';
 
-/** The likeliest draft. Undefined if none can be written for the folder. */
-export const draftDockerfile = async (folders: FolderReader, folder: string): Promise<NewFiles | undefined> =>
-  draftsOf(await readFolder(folders, folder))[0];
+/** The name of a Dockerfile that is written beside the user's. */
+export const SECOND_DOCKERFILE = 'Dockerfile.production';
+
+/** It has its own ignore file, so the user's build stays as it is. That repeats the user's lines, as a member's does anyway. */
+async function draftSecondDockerfile(folders: FolderReader, folder: string): Promise<NewFiles | undefined> {
+  const project = await readFolder(folders, folder);
+  const [draft] = draftsOf({ ...project, letIn: undefined });
+  // The lines of a member's own ignore file would be lost.
+  if (draft?.dockerignore === undefined) return undefined;
+  const { dockerignore, ...rest } = draft;
+  const second = { ...rest, file: SECOND_DOCKERFILE, ignoreFile: `${SECOND_DOCKERFILE}.dockerignore` };
+  if (project.names.has(second.ignoreFile)) return second;
+  if (project.member !== undefined && draft.ignoreFile !== '.dockerignore') return { ...second, dockerignore };
+  const read = (name: string) => folders.readText(folder, name);
+  const ignored = (await read('Dockerfile.dockerignore')) ?? (await read('.dockerignore')) ?? '';
+  return { ...second, dockerignore: `${ignored}\n${dockerignore}`.trimStart() };
+}
+
+/** The likeliest draft. Undefined if none of that name can be written for the folder. */
+export async function draftDockerfile(
+  folders: FolderReader,
+  folder: string,
+  name = 'Dockerfile',
+): Promise<NewFiles | undefined> {
+  if (name === SECOND_DOCKERFILE) return await draftSecondDockerfile(folders, folder);
+  return name === 'Dockerfile' ? draftsOf(await readFolder(folders, folder))[0] : undefined;
+}
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
 export async function writeDraft(folder: string, draft: NewFiles): Promise<void> {

@@ -144,6 +144,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
   const databases = createDatabaseOperations(parts);
   const redis = createRedisOperations(parts, ask);
   const apps = createAppOperations(parts);
+  const admin = createAdminOperations(parts, (id) => apps.reread(id));
   const clusters = createClusterOperations(parts, { members, recovery }, unknown, [databases, redis, apps.folders]);
   const lessons = createLessonOperations({
     ...parts,
@@ -180,10 +181,10 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     plans,
     dns,
 
-    installation: createInstallationOperations(parts),
+    installation: createInstallationOperations(parts, admin.rereadUsers),
     platformConfig: createPlatformConfigOperations(parts),
     units: createUnitOperations(parts),
-    admin: createAdminOperations(parts),
+    admin,
 
     drills: withDrillStep(createDrillOperations(parts, dns), lessons),
     history: createHistoryOperations(parts),

@@ -12,8 +12,8 @@ export const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
   isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';
 
 /** Also true for a cluster whose state is a lost quorum. */
-export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
-  problem !== undefined || steps.some(({ state }) => state !== 'done');
+export const isResumable = ({ steps, problem, guideSteps }: ClusterSnapshot): boolean =>
+  problem !== undefined || guideSteps !== undefined || steps.some(({ state }) => state !== 'done');
 
 type Condition = (cluster: ClusterSnapshot) => boolean;
 

@@ -4,6 +4,7 @@ import type { SettingName } from '../core/model/appSettings';
 import type { AppWarning } from '../core/model/checks';
 import { ClusterError, invalidInput, notFound } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
+import { GUIDE_STEPS, nextStepOf } from '../core/model/guideSteps';
 import type { ProductionLine } from '../core/model/production';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { providerTitle, machineWord } from '../core/model/providers';
@@ -143,10 +144,14 @@ async function ensureStarted(operator: LazyOperator, { id, name }: ClusterSnapsh
   await (await operator.get()).refresh(id);
   const stop = readStop();
   if (stop === undefined) return;
-  throw new ClusterError(`The platform of ${name} is ${stop}. Run Start Platform, then try again.`, {
-    code: 'controllerUnavailable',
-    remedy: 'startPlatform',
-  });
+  const { title, remedy } = GUIDE_STEPS[nextStepOf(operator.find(id) ?? {})?.id ?? 'start'];
+  throw new ClusterError(
+    `The platform of ${name} is ${stop}. Run ${title}${remedy === 'startPlatform' ? ', then try again' : ' next'}.`,
+    {
+      code: 'controllerUnavailable',
+      remedy,
+    },
+  );
 }
 
 async function findTarget(

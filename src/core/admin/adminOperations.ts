@@ -1,5 +1,10 @@
 import type { OperatorParts } from '../operations/operatorParts';
+import { refuseStoppedSetup } from '../operations/finishedSetup';
+import type { ClusterSpec } from '../model/cluster';
+import { GUIDE_STEPS } from '../model/guideSteps';
 import { required } from '../model/abilities';
+import { explained } from '../provision/explain';
+import { findFirewall, opensPorts } from '../provision/firewall';
 import { reopenPortsStep } from '../provision/firewallStep';
 import { parsePassword, parseUsername, type RegistrationMode } from '../model/credentials';
 import { invalidInput, type RetryCommand } from '../model/errors';
@@ -7,17 +12,24 @@ import type { OperationContext } from '../model/requests';
 import type { Platform } from '../ports/platform';
 import type { Step } from '../ports/step';
 import type { Invitation, Login, UserRequest } from '../ports/admin';
+import { orderSteps, remainingSteps } from './remainingSteps';
 import { SecurityWatch } from './securityWatch';
 
 /** The administrator of the platform, its users, and what protects the cluster. */
 export type AdminOperations = ReturnType<typeof createAdminOperations>;
 
 const CHANGE_REGISTRATION: RetryCommand = { title: 'Change Registration', remedy: 'refresh' };
-const OPEN_PORTS: RetryCommand = { title: 'Open Router Ports', remedy: 'refresh' };
+const RESUME_SETUP: RetryCommand = { title: 'Resume Setup', remedy: 'resumeSetup' };
 
-export function createAdminOperations(parts: OperatorParts) {
+/** `rereadApps`: the apps can be read only with the administrator's login. */
+export function createAdminOperations(parts: OperatorParts, rereadApps: (clusterId: string) => void) {
   const { deps, runner } = parts;
   const security = new SecurityWatch(parts);
+
+  async function rereadUsers(clusterId: string): Promise<void> {
+    rereadApps(clusterId);
+    await security.refresh(clusterId);
+  }
 
   const change = async (
     clusterId: string,
@@ -25,7 +37,7 @@ export function createAdminOperations(parts: OperatorParts) {
       steps,
       command,
       context,
-    }: { steps: (platform: Platform) => Step[]; command: RetryCommand; context: OperationContext },
+    }: { steps: (platform: Platform, spec: ClusterSpec) => Step[]; command: RetryCommand; context: OperationContext },
   ): Promise<void> => {
     await runner.run({
       clusterId,
@@ -33,9 +45,12 @@ export function createAdminOperations(parts: OperatorParts) {
       context,
       needsQuorum: true,
       command,
-      steps: (_, platform) => steps(platform),
+      steps({ data }, platform) {
+        refuseStoppedSetup(data);
+        return steps(platform, data.spec);
+      },
     });
-    await security.refresh(clusterId);
+    await Promise.all([rereadUsers(clusterId), deps.observer.refresh(clusterId)]);
   };
 
   return {
@@ -44,6 +59,7 @@ export function createAdminOperations(parts: OperatorParts) {
     /** As last seen by `watch`. Undefined: not yet. */
     seen: (clusterId: string) => security.seen(clusterId),
     dispose: () => security.dispose(),
+    rereadUsers,
 
     /** Checks the login and stores it. Rejects with loginRejected, also for a user who is no administrator. */
     async logIn(clusterId: string, login: Login, { signal }: OperationContext) {
@@ -76,15 +92,36 @@ export function createAdminOperations(parts: OperatorParts) {
         context,
       }),
 
-    /** Opens the platform's public ports to the Internet. Before that, registers the administrator if there is none. */
-    async openPorts(clusterId: string, context: OperationContext) {
-      await change(clusterId, {
-        steps: ({ users, ports }) => [...(users?.adminSteps ?? []), reopenPortsStep(ports.public)],
-        command: OPEN_PORTS,
-        context,
-      });
-      await deps.observer.refresh(clusterId);
+    /** Whether the public ports are open already. Rejects as `openPorts` would if an earlier step is missing. */
+    async checkPorts(clusterId: string, signal: AbortSignal): Promise<boolean> {
+      const run = await runner.open(clusterId, signal);
+      refuseStoppedSetup(run.journal.data);
+      const { installation, ports } = run.platform;
+      if (installation !== undefined) await explained(run, installation.refuseEarly(run, 'openPorts'));
+      const firewall = await findFirewall(run);
+      return firewall !== undefined && opensPorts(firewall, ports.public);
     },
+
+    /** Opens the platform's public ports to the Internet. Before that, registers the administrator if there is none, and closes registration. */
+    openPorts: (clusterId: string, context: OperationContext) =>
+      change(clusterId, {
+        steps: (platform, spec) => [
+          ...orderSteps(platform, 'openPorts'),
+          ...(spec.stepByStep === true
+            ? remainingSteps(spec, platform)
+            : [...(platform.users?.adminSteps ?? []), reopenPortsStep(platform.ports.public, platform.users)]),
+        ],
+        command: GUIDE_STEPS.openPorts,
+        context,
+      }),
+
+    /** Does all steps that the user of a step-by-step setup has not taken yet. */
+    finishSteps: (clusterId: string, context: OperationContext) =>
+      change(clusterId, {
+        steps: (platform, spec) => (spec.stepByStep === true ? remainingSteps(spec, platform) : []),
+        command: RESUME_SETUP,
+        context,
+      }),
   };
 }
 

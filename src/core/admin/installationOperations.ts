@@ -1,15 +1,26 @@
+import { refuseStoppedSetup } from '../operations/finishedSetup';
 import type { Operation } from '../operations/operationRunner';
 import type { OperatorParts } from '../operations/operatorParts';
+import { GUIDE_STEPS } from '../model/guideSteps';
 import { required } from '../model/abilities';
 import type { OperationContext, PlatformVerb } from '../model/requests';
-import { PLATFORM_COMMANDS, SWAP_COMMAND } from '../steps/tryAgain';
+import { PLATFORM_COMMANDS } from '../steps/tryAgain';
 import type { Run } from '../ports/step';
+import { orderSteps } from './remainingSteps';
 
 export type InstallationOperations = ReturnType<typeof createInstallationOperations>;
 
-export function createInstallationOperations({ deps, runner }: OperatorParts) {
+/** `rereadUsers`: reads again what depends on the administrator, whom Start Platform may have registered. */
+export function createInstallationOperations(
+  { deps, runner }: OperatorParts,
+  rereadUsers: (clusterId: string) => Promise<void>,
+) {
   async function change(operation: Omit<Operation, 'activity'>): Promise<void> {
-    await runner.run({ ...operation, activity: 'working', needsQuorum: true });
+    const steps: Operation['steps'] = (journal, platform) => {
+      refuseStoppedSetup(journal.data);
+      return operation.steps(journal, platform);
+    };
+    await runner.run({ ...operation, steps, activity: 'working', needsQuorum: true });
     await deps.observer.refresh(operation.clusterId);
   }
   return {
@@ -17,17 +28,22 @@ export function createInstallationOperations({ deps, runner }: OperatorParts) {
       change({
         clusterId,
         context,
-        command: SWAP_COMMAND,
+        command: GUIDE_STEPS.swap,
         steps: (journal, platform) => required(platform, 'installation').swapSteps(journal.data.spec),
       }),
-    run: (clusterId: string, verb: PlatformVerb, context: OperationContext) =>
-      change({
+    async run(clusterId: string, verb: PlatformVerb, context: OperationContext) {
+      await change({
         clusterId,
         context,
         command: PLATFORM_COMMANDS[verb],
         before: (run) => keepChoice(run, verb),
-        steps: (_, platform) => required(platform, 'installation').steps(verb),
-      }),
+        steps: (_, platform) => [
+          ...(verb === 'install' || verb === 'start' ? orderSteps(platform, verb) : []),
+          ...required(platform, 'installation').steps(verb),
+        ],
+      });
+      if (verb === 'start') await rereadUsers(clusterId);
+    },
     /** The parts of the default platform that the practice cloud can make fail. */
     parts: (release: string) => required(deps.platformOf({}), 'installation').parts(release),
   };
@@ -38,6 +54,7 @@ export function createInstallationOperations({ deps, runner }: OperatorParts) {
  * made when the cluster is created, and changed by installing, starting or uninstalling the platform.
  */
 async function keepChoice({ journal }: Run, verb: PlatformVerb): Promise<void> {
+  if (journal.data.spec.stepByStep === true) return; // Its remaining steps always install the platform.
   const installPlatform =
     verb === 'install' || verb === 'start' || (verb !== 'uninstall' && journal.data.spec.installPlatform);
   if (installPlatform !== journal.data.spec.installPlatform) {

@@ -1,6 +1,7 @@
 import { required } from '../model/abilities';
 import { placeReservedIpStep, renameStep, reservedIpStep } from '../reservedIp/reservedIpSteps';
 import type { OperatorParts } from '../operations/operatorParts';
+import { refuseStoppedSetup } from '../operations/finishedSetup';
 import { dnsChoiceOf, isAutomaticDomain } from '../dns/appNames';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { hasOwnersDomain, managedDomain, refuseTaken } from '../provision/dnsRecords/syncRecords';
@@ -48,6 +49,7 @@ export function createPlatformConfigOperations({ deps, runner }: OperatorParts) 
   return {
     async read(clusterId: string, signal: AbortSignal): Promise<PlatformSettings> {
       const run = await runner.open(clusterId, signal);
+      refuseStoppedSetup(run.journal.data);
       const settings = required(run.platform, 'settings');
       const { domain, privateKey } = await explained(run, settings.read(run));
       const key = privateKey === undefined ? 'none' : privateKey === (await readPrivateKey(run)) ? 'cluster' : 'other';
@@ -81,6 +83,7 @@ export function createPlatformConfigOperations({ deps, runner }: OperatorParts) 
         command: PLATFORM_COMMANDS.configure,
         needsQuorum: true,
         async before(run) {
+          refuseStoppedSetup(run.journal.data);
           // Checked before the platform gets the new domain.
           if (name?.dnsZone != null) await refuseTaken(run, { domain: name.domain, zone: name.dnsZone });
           await checkReservedIp(run, reservedIp);

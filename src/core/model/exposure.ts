@@ -99,3 +99,7 @@ export const describeSshRule = (sshFrom: readonly string[]): string =>
 
 export const describeSshSources = (sshFrom: readonly string[]): string =>
   `${describeSshRule(sshFrom)}. Connect from there, or add this computer's address to the rule in the control panel.`;
+
+/** Whether the Internet reaches neither the public ports of the platform nor its private services. */
+export const isShielded = ({ bare, opened, publicPorts }: Exposure, ports: readonly number[]): boolean =>
+  bare.length === 0 && opened.length === 0 && publicPorts?.some((port) => ports.includes(port)) === false;

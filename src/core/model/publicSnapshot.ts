@@ -2,7 +2,10 @@ import { isPlaced, processesWithoutUnit, publicProcessName, type Process, type P
 import type { ClusterSnapshot, NodeSnapshot, ObservedUnit, Vote } from './snapshot';
 
 /** A cluster in the automation API (apiVersion 1). On every platform, a vote is called `etcd` and a process is a systemd unit. */
-export interface PublicSnapshot extends Omit<ClusterSnapshot, 'nodes' | 'processes' | 'overload'> {
+export interface PublicSnapshot extends Omit<
+  ClusterSnapshot,
+  'nodes' | 'processes' | 'overload' | 'guideSteps' | 'stoppedUnit'
+> {
   readonly nodes: readonly PublicNode[];
 }
 
@@ -13,6 +16,8 @@ interface PublicNode extends Omit<NodeSnapshot, 'instanceId' | 'vote' | 'notIn'>
 
 export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot): PublicSnapshot {
   delete cluster.overload; // Programs learn of an overload from `summary`.
+  delete cluster.guideSteps;
+  delete cluster.stoppedUnit;
   const unplaced = processes.filter((process) => process.unit === undefined && !isPlaced(process));
   const units = [...cluster.units, ...processesWithoutUnit({ processes }).map(toUnit)];
   return {

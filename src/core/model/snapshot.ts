@@ -5,6 +5,7 @@ import type { AbilityFields } from './abilities';
 import type { BackupStatus } from './backups';
 import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
+import type { GuideStep } from './guideSteps';
 import type { DatabaseSnapshot } from './database';
 import type { Process } from './processes';
 import type { ProductionStatus } from './production';
@@ -244,6 +245,10 @@ export interface ClusterSnapshot {
   /** Absent if no platform is expected, while a setup or destroy runs, and until the units have been read. */
   readonly platform?: PlatformSnapshot;
   readonly steps: readonly StepSnapshot[];
+  /** Present while the user takes the guide's steps one by one. Empty until fleet has been read. */
+  readonly guideSteps?: readonly GuideStep[];
+  /** The unit that Start Unit would start, if that is all that `problem` asks for. */
+  readonly stoppedUnit?: string;
   readonly cost: CostSnapshot;
   /** What the cloud firewall leaves open to the Internet, as last read. Absent: never read. */
   readonly exposure?: Exposure;

@@ -1,4 +1,6 @@
+import { invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { clusterName } from '../model/names';
 import { record, type Run } from '../ports/step';
 
 type Shown = Pick<Journal, 'steps' | 'problem'>;
@@ -11,6 +13,15 @@ interface Progress {
 /** Journals of earlier versions have no `wasSetUp`; their steps tell. */
 export const hasFinished = ({ wasSetUp, steps }: Progress): boolean =>
   wasSetUp === true || (steps.length > 0 && steps.every(({ state }) => state === 'done'));
+
+/**
+ * For the commands of the platform. A whole setup that has stopped after the cluster formed allows them, because they may remove
+ * the cause. @throws ClusterError invalidInput
+ */
+export function refuseStoppedSetup(journal: Readonly<Journal>): void {
+  if (hasFinished(journal) || (journal.isFormed === true && journal.spec.stepByStep !== true)) return;
+  throw invalidInput(`The setup of ${clusterName(journal)} has not finished. Run Resume Setup first.`, 'resumeSetup');
+}
 
 /** Call this before a plan resets the steps. */
 export async function rememberFinishedSetup(run: Run): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Run, Step } from './step';
 import type { ClusterSpec } from '../model/cluster';
+import type { GuideStepId } from '../model/guideSteps';
 import type { PlatformVerb } from '../model/requests';
 import type { RegistrationMode } from '../model/credentials';
 
@@ -25,6 +26,8 @@ export interface Installation {
   steps(verb: PlatformVerb): Step[];
   /** @throws ClusterError invalidInput if the cluster has no swap */
   swapSteps(spec: ClusterSpec): Step[];
+  /** @throws ClusterError invalidInput if an earlier step is missing, with that step as its remedy */
+  refuseEarly(run: Run, step: GuideStepId): Promise<void>;
   /** What an installation of this release pulls, downloads and starts. */
   parts(release: string): InstalledParts;
 }
@@ -80,6 +83,8 @@ type Secrets = Pick<Run, 'clusterId' | 'secrets'>;
 export interface Users {
   /** Registers the administrator if there is none. */
   readonly adminSteps: readonly Step[];
+  /** Resolves when the platform refuses strangers who register. It asks the platform, whatever the journal says. */
+  closeRegistration(run: Run): Promise<void>;
   /** The name of the administrator that this computer knows. */
   readAdmin(run: Secrets): Promise<string | undefined>;
   /** Rejects with loginRejected if this computer does not know the administrator. */

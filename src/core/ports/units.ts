@@ -46,6 +46,9 @@ export interface Units extends Required<
   Pick<ClusterSnapshot, 'units' | 'processes' | 'missingUnits' | 'missingRows' | 'lostUnits'>
 > {
   readonly platform?: ClusterSnapshot['platform'];
+  readonly guideSteps?: ClusterSnapshot['guideSteps'];
+  /** Set if the only loss is this unit, which a user has stopped. */
+  readonly stoppedUnit?: string | undefined;
   readonly database?: ClusterSnapshot['database'];
   readonly backups?: ClusterSnapshot['backups'];
   readonly redis?: ClusterSnapshot['redis'];

@@ -177,6 +177,7 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
   const api = descriptorOf(spec).calls ?? {};
   const listed = (call: string | undefined, purpose: string): string[] =>
     call === undefined ? [] : [`${call}: ${purpose}`];
+  const isWhole = spec.installPlatform && spec.stepByStep !== true;
   const calls = [
     ...listed(api.sshKey, 'upload the public SSH key, unless the account has it'),
     ...listed(api.tag, 'create the tag that marks the resources of this cluster'),
@@ -189,10 +190,8 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
       ? listed(api.reservedIp, `create a reserved IP, assigned to a ${machineWord(spec)}`)
       : []),
     ...texts.calls,
-    ...(spec.openPorts && spec.installPlatform
-      ? listed(api.firewallRules, `allow ${listPorts(ports)} from anywhere`)
-      : []),
-    ...(spec.dnsZone !== undefined && spec.installPlatform
+    ...(spec.openPorts && isWhole ? listed(api.firewallRules, `allow ${listPorts(ports)} from anywhere`) : []),
+    ...(spec.dnsZone !== undefined && isWhole
       ? listed(api.dnsRecords?.(spec.dnsZone), `create an A record for each node with a router, and a wildcard`)
       : []),
   ];
@@ -207,9 +206,10 @@ function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string 
   const are = ports.length > 1 ? 'are' : 'is';
   const stay = ports.length > 1 ? 'stay' : 'stays';
   const subject = capitalize(listPorts(ports));
-  const firewall = spec.openPorts
-    ? `${subject} ${are} open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
-    : `${subject} ${stay} closed until you run **Open Router Ports**.`;
+  const firewall =
+    spec.openPorts && spec.stepByStep !== true
+      ? `${subject} ${are} open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
+      : `${subject} ${stay} closed until you run **Open Router Ports**.`;
   return [
     '## After the setup',
     bullets([

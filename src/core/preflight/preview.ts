@@ -33,7 +33,7 @@ export async function previewPlan(
     steps: known.steps ?? [],
   };
   const markdown = servers === undefined ? renderPlanDocument(facts) : renderServersPlan(facts, servers);
-  const canClosePorts = spec.installPlatform && offers(provider.cloud, 'firewalls');
+  const canClosePorts = spec.installPlatform && spec.stepByStep !== true && offers(provider.cloud, 'firewalls');
   return {
     obstacles,
     markdown,

@@ -1,7 +1,15 @@
 import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
-import { coversMachine, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
+import {
+  coversMachine,
+  describeSshSources,
+  findExposure,
+  hasPort,
+  isInternet,
+  isShielded,
+  type Exposure,
+} from '../model/exposure';
 import type { Journal } from '../model/journal';
 import { clusterName, firewallName } from '../model/names';
 import { SSH_PORT } from '../model/network';
@@ -149,6 +157,12 @@ async function readExposure(run: Run): Promise<Exposure | undefined> {
   return machines.length === 0
     ? undefined
     : findExposure(machines, await cloud.listFirewalls(run.signal), run.platform.ports);
+}
+
+/** Whether the cloud firewalls keep the Internet away from the platform now. The user may have changed them. */
+export async function isPlatformShielded(run: Run): Promise<boolean> {
+  const exposure = await readExposure(run);
+  return exposure !== undefined && isShielded(exposure, run.platform.ports.public);
 }
 
 /**

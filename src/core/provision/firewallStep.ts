@@ -3,6 +3,7 @@ import { ClusterError, invalidInput, notFound } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { listPorts } from '../model/network';
 import { tryAgain } from '../steps/tryAgain';
+import type { Users } from '../ports/admin';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';
@@ -45,7 +46,10 @@ const willCreateMachine = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>
 
 type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRule[];
 
-const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => ({
+/** Absent: the platform has no accounts. */
+type Accounts = Pick<Users, 'closeRegistration'> | undefined;
+
+const openPorts = (ports: readonly number[], users: Accounts, findMissing: FindMissing): Step => ({
   id: OPEN_PORTS,
   needs: 'firewalls',
   title: `Open ${listPorts(ports)}`,
@@ -60,6 +64,8 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
         'resumeSetup',
       );
     }
+    // Checked here, because the user may have opened registration since an earlier step closed it.
+    await users?.closeRegistration(run);
     const rules = findMissing(firewall, ports);
     await effect(run, (signal) => partOf(run.provider, 'firewalls').addFirewallRules(firewall.id, rules, signal));
   },
@@ -75,11 +81,12 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
 });
 
 /** Runs after the administrator was registered: the first user to register becomes the administrator. */
-export const openPortsStep = (ports: readonly number[]): Step => openPorts(ports, missingPublicRules);
+export const openPortsStep = (ports: readonly number[], users: Accounts): Step =>
+  openPorts(ports, users, missingPublicRules);
 
 /** The same when the user asks for it, which may be after the user has closed the ports or restricted them to some addresses. */
-export const reopenPortsStep = (ports: readonly number[]): Step => ({
-  ...openPorts(ports, missingInternetRules),
+export const reopenPortsStep = (ports: readonly number[], users: Accounts): Step => ({
+  ...openPorts(ports, users, missingInternetRules),
   id: 'reopenPorts',
 
   async observe(run) {

@@ -25,9 +25,14 @@ export const reservedIpStep = addressStep('reservedIp', 'Create the reserved IP'
 /** For a setup, which goes on without a reserved IP if the token or the account allows none. */
 export const optionalReservedIpStep: Step = {
   ...reservedIpStep,
-  // Skipped once the domain is set, because the domain would not point to a reserved IP that is created later.
+  // The cluster forms after this step. If it has gone on without an address, its domain would not point to a later one.
   observe: ({ journal: { data } }) =>
-    Promise.resolve(data.domain !== undefined && data.reservedIp === undefined && data.reservedIpRequest === undefined),
+    Promise.resolve(
+      data.isFormed === true &&
+        data.domain !== undefined &&
+        data.reservedIp === undefined &&
+        data.reservedIpRequest === undefined,
+    ),
   async apply(run) {
     try {
       await obtainReservedIp(run);

@@ -16,8 +16,8 @@ import { hostFirewallStep } from '../servers/hostFirewall';
 import { setupSteps } from '../servers/setupSteps';
 
 /** The steps of a setup. The firewall comes before the machines, the public ports come last. */
-export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platform): Step[] {
-  const portCheck = createPortCheck(setup);
+export function createPlan(spec: ClusterSpec, platform: Platform): Step[] {
+  const { setup } = platform;
   return [
     ...(setup.first?.(spec) ?? []),
     nodeImageStep,
@@ -29,10 +29,20 @@ export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platfo
     ...(hasHostFirewall(spec) ? [hostFirewallStep] : []),
     ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
     ...setup.form(spec),
-    ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),
+    ...installationPlan(spec, platform),
+  ];
+}
+
+/** The part of a setup that follows when all nodes vote. */
+export function installationPlan(spec: ClusterSpec, { setup, ports, settings, users }: Platform): Step[] {
+  const portCheck = createPortCheck(setup);
+  const installation = setup.install(spec).map((step) => startAlongside(step, portCheck.start));
+  if (spec.stepByStep === true) return [...installation, portCheck.step];
+  return [
+    ...installation,
     ...(spec.reservedIp === true ? [placeReservedIpStep(settings)] : []),
     // Without the platform, nothing listens on these ports.
-    ...(spec.openPorts && spec.installPlatform ? [openPortsStep(ports.public)] : []),
+    ...(spec.openPorts && spec.installPlatform ? [openPortsStep(ports.public, users)] : []),
     ...(spec.installPlatform ? dnsSteps(spec) : []),
     portCheck.step,
   ];

@@ -1,4 +1,5 @@
 import { invalidInput } from '../model/errors';
+import type { Journal } from '../model/journal';
 import { wildcardDomain } from '../model/names';
 import type { Run } from '../ports/step';
 import { onAnyNode } from './nodes';
@@ -8,12 +9,21 @@ export const readDomain = (run: Run): Promise<string | undefined> =>
   onAnyNode(run, (node) => run.platform.routing.readDomain(node, run.signal));
 
 /** The domain for a platform without one: its last domain, the one in the spec, or one that needs no DNS setup. */
-export function domainOf(run: Run): string {
-  const { spec, nodes, domain, reservedIp } = run.journal.data;
+export function defaultDomain({
+  spec,
+  nodes = [],
+  domain,
+  reservedIp,
+}: Readonly<Partial<Journal>>): string | undefined {
   // A server behind a jump host may have only its private address.
   const first = nodes.find(({ publicAddress, privateAddress }) => publicAddress !== privateAddress) ?? nodes[0];
   const address = reservedIp?.address ?? first?.publicAddress;
-  const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
+  return domain ?? spec?.domain ?? (address === undefined ? undefined : wildcardDomain(address));
+}
+
+/** The same. @throws ClusterError invalidInput if there is none */
+export function domainOf(run: Run): string {
+  const chosen = defaultDomain(run.journal.data);
   if (chosen === undefined) {
     throw invalidInput(
       'The platform has no domain, and the first node has no address to derive one from. Set a domain with Configure Platform.',

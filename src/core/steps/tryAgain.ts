@@ -1,15 +1,15 @@
+import { GUIDE_STEPS } from '../model/guideSteps';
 import type { PlatformVerb } from '../model/requests';
 import type { Run } from '../ports/step';
 import type { RetryCommand } from '../model/errors';
 
 export const PLATFORM_COMMANDS: Readonly<Record<PlatformVerb, RetryCommand>> = {
-  configure: { title: 'Configure Platform', remedy: 'configurePlatform' },
-  install: { title: 'Install Platform', remedy: 'installPlatform' },
-  start: { title: 'Start Platform', remedy: 'startPlatform' },
+  configure: GUIDE_STEPS.configure,
+  install: GUIDE_STEPS.install,
+  start: GUIDE_STEPS.start,
   stop: { title: 'Stop Platform', remedy: 'stopPlatform' },
   uninstall: { title: 'Uninstall Platform', remedy: 'uninstallPlatform' },
 };
-export const SWAP_COMMAND: RetryCommand = { title: 'Register swapon.service', remedy: 'registerSwap' };
 export const REPAIR_COMMAND: RetryCommand = { title: 'Repair Cluster', remedy: 'repairCluster' };
 export const UPDATE_COMMAND: RetryCommand = { title: 'Update Nodes', remedy: 'updateNodes' };
 export const RESIZE_COMMAND: RetryCommand = { title: 'Resize Nodes', remedy: 'resizeNodes' };

@@ -41,10 +41,11 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const address = describeReservedIp(cluster, seen, nodes);
   const losses = isFinished ? [...findTagLosses(seen), ...address.losses, ...units.losses] : [];
   // An operation that runs may be the repair.
-  const repair =
-    losses.length === 0 || cluster.isBusy === true
-      ? undefined
-      : `${losses.join('; ')}. Run Repair Cluster to restore what is missing.`;
+  const isDamaged = losses.length > 0 && cluster.isBusy !== true;
+  const stoppedUnit = isDamaged && losses.length === 1 ? units.stoppedUnit : undefined;
+  const advice =
+    stoppedUnit === undefined ? 'Run Repair Cluster to restore what is missing.' : 'Run Start Unit to start it again.';
+  const repair = isDamaged ? `${losses.join('; ')}. ${advice}` : undefined;
   const { database } = units;
   const isLeaderless = !quorum.isProven && quorum.up >= quorumSize(quorum.members);
   const overload = cluster.activity === undefined ? findOverload(seen, nodes, isLeaderless) : undefined;
@@ -96,6 +97,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(unitsAt === undefined || units.isCurrent ? {} : { unitsSeenAt: unitsAt }),
     ...(units.platform === undefined ? {} : { platform: units.platform }),
     steps: cluster.steps,
+    ...(isFinished && units.guideSteps && { guideSteps: units.guideSteps }),
+    ...(stoppedUnit !== undefined && { stoppedUnit }),
     cost: {
       ...describeCost(
         seen.machines,

@@ -6,7 +6,7 @@ import type { Command } from '../calls/services';
 import { askForPlatform } from '../setup/askForPlatform';
 import { readKeyFile } from '../setup/askForKeyFile';
 import { readDns, type DnsManager } from '../setup/readSpec';
-import { tell } from '../dialogs';
+import { tellNextStep } from '../setup/nextStep';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
@@ -34,7 +34,8 @@ export const configurePlatform: Command = async ({ operator }, call) => {
     (context) => core.platformConfig.change(id, changes, context),
     'configure',
   );
-  tell(call, `Platform of ${name} configured.${describeLeftRecords(core.dns, id)}`);
+  if (call.by === 'user')
+    void tellNextStep(operator.find(id), `Platform of ${name} configured.${describeLeftRecords(core.dns, id)}`);
 };
 
 /** Finds the domain of the account in which the DNS records belong. */

@@ -19,7 +19,8 @@ export function platformRow(cluster: ClusterSnapshot): Row {
   const groups = groupUnits(cluster, (name) => isOfPlatform(cluster, name));
   const healths = groups.flatMap((group) => group.healths);
   const isInstalled = groups.length > 0;
-  const hint = cluster.platform === undefined ? undefined : HINTS[cluster.platform.state];
+  const hint =
+    cluster.platform === undefined || cluster.guideSteps !== undefined ? undefined : HINTS[cluster.platform.state];
   return new Row({
     id: `${cluster.id}/platform`,
     label: 'Platform',

@@ -1,4 +1,5 @@
 import { isCancelled, messageOf } from '../../core/model/errors';
+import { nextStepOf } from '../../core/model/guideSteps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import { DEFAULT_VENDOR } from '../../core/model/providers';
@@ -19,7 +20,8 @@ export async function findCluster({ operator }: Services, call: Call): Promise<C
   const isUnfinished = operator.snapshots().some(({ state }) => state === 'creating' || state === 'setupStopped');
   const found = await resolveTarget(operator, call, {
     question: QUESTION,
-    cluster: isPlatformInstalled,
+    // The error of a step-by-step setup offers its next step.
+    cluster: (cluster) => isPlatformInstalled(cluster) || nextStepOf(cluster) !== undefined,
     needsController: true,
     none: isUnfinished
       ? 'The setup of the cluster has not finished. Wait for it or run Resume Setup, then deploy again.'

@@ -1,16 +1,17 @@
 import { hasAbility } from '../../core/model/abilities';
+import { nextStepOf } from '../../core/model/guideSteps';
 import type { ClusterSnapshot, NodeSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import { menuSuffix } from '../needs';
 
-function platformState(cluster: ClusterSnapshot): PlatformSnapshot['state'] | 'unknown' {
+export function platformState(cluster: ClusterSnapshot): PlatformSnapshot['state'] | 'unknown' {
   const { platform, state } = cluster;
   if (platform !== undefined) return platform.state;
   const isRead = state === 'healthy' || state === 'degraded' || state === 'atRisk';
   return isRead && hasAbility(cluster, 'installation') && !isPlatformInstalled(cluster) ? 'notInstalled' : 'unknown';
 }
 
-/** `.problem`: Resume Setup may solve it. `.damaged`: Repair Cluster may. `.idle`: the platform has to be started. */
+/** `.problem`: Resume Setup may solve it. `.damaged`: Repair Cluster may. `.idle`: the platform has to be started. `.next-ID`: the guide's next step. */
 export function clusterContext(cluster: ClusterSnapshot): string {
   const { state, problem, trouble, isRepairable } = cluster;
   const flags = {
@@ -19,7 +20,8 @@ export function clusterContext(cluster: ClusterSnapshot): string {
     idle: ['notInstalled', 'stopped'].includes(platformState(cluster)),
   };
   const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? `.${name}` : []));
-  return `cluster.${state}${set.join('')}${menuSuffix(cluster)}`;
+  const next = cluster.guideSteps === undefined ? '' : `.next-${nextStepOf(cluster)?.id ?? 'unknown'}`;
+  return `cluster.${state}${set.join('')}${next}${menuSuffix(cluster)}`;
 }
 
 export const nodeContext = (cluster: ClusterSnapshot, { state, isNoMember }: NodeSnapshot): string =>

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/units';
+import { healthOf, isRunning, type UnitHealth } from '../../core/model/units';
 
 export type Instance = ClusterSnapshot['units'][number];
 
@@ -32,7 +32,9 @@ export function describeUnitState(instance: Instance): string {
   if (!instance.isStale && instance.active === 'deactivating') {
     return 'stopping';
   }
-  const state = instance.active === 'active' ? instance.sub : `${instance.active} ${instance.sub}`;
+  // A unit such as swapon.service has done its work when its process exits.
+  const sub = instance.sub === 'exited' && isRunning(instance) ? 'active' : instance.sub;
+  const state = instance.active === 'active' ? sub : `${instance.active} ${instance.sub}`;
   return instance.isStale ? `last seen ${state}` : state;
 }
 

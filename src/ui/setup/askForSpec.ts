@@ -5,7 +5,7 @@ import type { OwnKey } from '../../core/model/requests';
 import { isBilled } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { askForPlace, TITLE, type Site } from './askForPlace';
-import { defaultSpec, preferencesFromSettings, takenNames } from './defaults';
+import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';
 import { ENTRIES, type Changes, type Draft, type Entry } from './entries';
 import type { Hosting } from './places';
 import { pick, type Outcome } from '../wizard';
@@ -24,15 +24,17 @@ export interface Start {
   readonly skipsList?: boolean;
   /** On Docker Swarm, the suggested size has at least this much memory. */
   readonly nodeMb?: number | undefined;
+  /** The caller goes on to deploy an app, so Step by step is not offered. */
+  readonly needsPlatform?: boolean | undefined;
 }
 
 /** Asks where, for the platform, and then shows the other answers as one list. Enter accepts the guide's answers. */
 export async function askForSpec(
   operator: Operator,
-  { place, preferred = { provider: 'practice' }, skipsList = false, nodeMb = 0 }: Start = {},
+  { place, preferred = { provider: 'practice' }, skipsList = false, nodeMb = 0, needsPlatform = false }: Start = {},
 ): Promise<Answers | undefined> {
   let site = await askForPlace(operator, place ?? preferred, preferred, place !== undefined);
-  const state: ListState = { changes: {}, nodeMb, isSkipped: skipsList && site?.place === place };
+  const state: ListState = { changes: {}, nodeMb, needsPlatform, isSkipped: skipsList && site?.place === place };
   while (site !== undefined) {
     const answers = await askForEntries(operator, site, state);
     if (answers !== 'back') return answers?.value;
@@ -52,6 +54,7 @@ interface ListState {
   changes: Changes;
   isSkipped: boolean;
   readonly nodeMb: number;
+  readonly needsPlatform: boolean;
 }
 
 async function askForEntries(operator: Operator, site: Site, state: ListState): Promise<Outcome<Answers>> {
@@ -60,10 +63,14 @@ async function askForEntries(operator: Operator, site: Site, state: ListState): 
   for (;;) {
     const draft = toDraft(operator, site, { ...defaults, ...state.changes }, state.nodeMb);
     const missing = entries.find((entry) => entry.isMissing?.(draft) === true);
-    const chosen = missing !== undefined || state.isSkipped ? { value: missing } : await pickEntry(entries, draft);
+    const chosen =
+      missing !== undefined || state.isSkipped
+        ? { value: missing }
+        : await pickEntry(entries, draft, !state.needsPlatform && hasSettings(site.place));
     if (typeof chosen !== 'object') return chosen;
     const entry = chosen.value;
     if (entry === undefined) return { value: { spec: draft.spec, ownKey: draft.ownKey } };
+    if (entry === 'stepByStep') return { value: { spec: { ...draft.spec, stepByStep: true }, ownKey: draft.ownKey } };
     const answer = await entry.ask(draft, { title: `${TITLE}: ${entry.label}`, isFollowUp: true });
     if (answer === undefined || (answer === 'back' && entry === missing)) return answer;
     if (answer !== 'back') state.changes = { ...state.changes, ...answer.value };
@@ -94,12 +101,19 @@ function toDraft(
   return { operator, choices, spec: { ...spec, prefix }, ownKey, baseTitle };
 }
 
+const STEP_BY_STEP = {
+  label: '$(list-ordered) Step by step',
+  description: "creates only the nodes; you take the guide's other steps",
+  value: 'stepByStep',
+} as const;
+
 /** The value is undefined for Continue. */
 const pickEntry = (
   entries: readonly Entry[],
   draft: Draft & { baseTitle: string },
-): Promise<Outcome<Entry | undefined>> =>
-  pick<Entry | undefined>({
+  offersSteps: boolean,
+): Promise<Outcome<Entry | 'stepByStep' | undefined>> =>
+  pick<Entry | 'stepByStep' | undefined>({
     title: `${TITLE} "${draft.spec.prefix}" on ${draft.baseTitle}`,
     isFollowUp: true,
     placeholder: 'Press Enter to continue, or choose an answer to change it',
@@ -109,6 +123,7 @@ const pickEntry = (
         description: `shows the plan${isBilled(draft.spec) ? ' and its price' : ''}; nothing is created yet`,
         value: undefined,
       },
+      ...(offersSteps ? [STEP_BY_STEP] : []),
       { label: '', kind: vscode.QuickPickItemKind.Separator },
       ...entries.map((entry) => ({
         label: `$(${entry.icon}) ${entry.label}`,

@@ -1,3 +1,5 @@
+import { joinNames } from '../../core/model/format';
+import { GUIDE_STEPS } from '../../core/model/guideSteps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
@@ -24,7 +26,7 @@ export async function createForUser(
   options: Start & Pick<Setup, 'goesOn'> = {},
 ): Promise<ClusterSnapshot | undefined> {
   const operator = await services.operator.get();
-  const answers = await askForSpec(operator, options);
+  const answers = await askForSpec(operator, { ...options, needsPlatform: options.goesOn });
   if (answers === undefined) return undefined;
   const spec = await review(operator, services.documents, answers.spec);
   if (spec === 'swarm') {
@@ -57,11 +59,33 @@ export const resumeSetup = clusterCommand(
   async ({ core, cluster }, call, services) => {
     const { id, name } = cluster;
     const onLeft = (note: string): void => void showWarning(note);
+    const extent =
+      cluster.guideSteps === undefined ? 'setup' : call.by === 'program' ? 'steps' : await askForExtent(cluster);
+    if (extent === undefined) return undefined;
     return await runSetup(services, {
       title: `Resuming the setup of ${name}`,
       isInteractive: call.by === 'user',
       clusterId: id,
-      run: (context) => core.clusters.resume(id, { ...context, onLeft }),
+      async run(context) {
+        const resumed = await core.clusters.resume(id, { ...context, onLeft });
+        if (extent === 'setup') return resumed;
+        await core.admin.finishSteps(id, context);
+        return services.operator.find(id) ?? resumed;
+      },
     });
   },
 );
+
+/** Resume Setup also mends problems of the nodes, for which the user need not give up the steps. Undefined: cancelled. */
+async function askForExtent({
+  name,
+  guideSteps = [],
+  problem,
+}: ClusterSnapshot): Promise<'steps' | 'setup' | undefined> {
+  const [all, onlyNodes] = ['Do Remaining Steps', 'Resume Without the Steps'];
+  const titles = guideSteps.filter(({ isDone }) => !isDone).map(({ id }) => GUIDE_STEPS[id].title);
+  const detail = `${titles.length === 0 ? '' : `What remains: ${joinNames(titles, titles.length)}. `}The last step closes registration and opens the router ports.`;
+  const buttons = problem === undefined ? [all] : [all, onlyNodes];
+  const chosen = await showWarning(`Do the remaining steps of ${name}?`, { modal: true, detail }, ...buttons);
+  return chosen === undefined ? undefined : chosen === all ? 'steps' : 'setup';
+}

@@ -16,6 +16,7 @@ import { isPlatformInstalled } from '../../core/model/units';
 import { isForProduction } from '../../core/model/production';
 import { isOnComputer } from '../../core/model/providers';
 import { describeCancelled } from './describeCancelled';
+import { tellNextStep } from './nextStep';
 
 export interface Setup {
   readonly title: string;
@@ -96,6 +97,10 @@ function revealWhenCreated({ operator, tree, log }: Services, find: FindCluster)
 }
 
 async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): Promise<void> {
+  if (cluster.guideSteps !== undefined) {
+    const result = `${cluster.name} is up: ${count(machinesOf(cluster).length, 'node')} with etcd and fleet.`;
+    return await tellNextStep(cluster, [result, cluster.problem].filter((each) => each !== undefined).join(' '));
+  }
   const show = cluster.problem === undefined ? showInfo : showWarning;
   const hasNoBuilder = cluster.units.some(({ unavailable }) => unavailable !== undefined);
   const builder = hasNoBuilder

@@ -1,6 +1,7 @@
 import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { redisSection } from '../redis/redisRows';
+import { GUIDE_STEPS, nextStepOf } from '../../core/model/guideSteps';
 import type { StepProgress } from '../../core/model/requests';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
@@ -24,7 +25,8 @@ import { productionRow } from '../production/productionRow';
 import { reservedIpRow } from '../reservedIp/reservedIpRow';
 import { Row, fitParts } from '../rows/row';
 import { clusterContext } from '../rows/rowContext';
-import { securityRow } from './securityRows';
+import { guideRow } from '../setup/guideRows';
+import { awaitsAdministrator, securityRow } from './securityRows';
 import { setupRow } from '../setup/setupRows';
 import { tooltip } from '../rows/tooltip';
 import { clusterBackupRows, pauseRow } from '../backups/backupsRow';
@@ -71,6 +73,8 @@ function describeCluster(cluster: ClusterSnapshot): string {
   const seen = lastSeen(cluster);
   if (seen !== undefined) return fitParts([`seen ${seen}`, first], ROOM);
   if (lastKnownState(cluster) !== undefined) return `last known ${first ?? ''}`;
+  const next = cluster.state === 'healthy' ? nextStepOf(cluster) : undefined;
+  if (next !== undefined) return `next: ${GUIDE_STEPS[next.id].title}`;
   const parts = troubleOf(cluster) === undefined ? [first, ...rest] : [nameState(cluster), first];
   return fitParts([...parts, isSimulated(cluster) ? 'practice' : undefined], ROOM);
 }
@@ -112,9 +116,10 @@ function clusterChildren(
     troubleRow(cluster),
     problemRow(cluster),
     setupRow(cluster, note),
+    guideRow(cluster),
     operator && productionRow(cluster, operator),
     operator && pauseRow(cluster, operator),
-    operator && appsRow(cluster, operator),
+    operator && !awaitsAdministrator(cluster, operator.admin.seen(cluster.id)) ? appsRow(cluster, operator) : undefined,
     operator && databasesRow(cluster, operator),
     ...clusterBackupRows(cluster),
     redisSection(cluster),
@@ -178,6 +183,14 @@ function problemAction(cluster: ClusterSnapshot): { hint: string; command: vscod
   const noMember = cluster.nodes.find(({ isNoMember }) => isNoMember === true);
   if (noMember !== undefined && state !== 'noQuorum') {
     return { hint: `Click to replace ${noMember.name}.`, command: replaceCommand(cluster, noMember) };
+  }
+  if (cluster.stoppedUnit !== undefined) {
+    const command = {
+      command: 'deis.unit.start',
+      title: 'Start Unit',
+      arguments: [new Target(id, undefined, cluster.stoppedUnit)],
+    };
+    return { hint: 'Click to start the unit.', command };
   }
   return isRepairable === true
     ? {

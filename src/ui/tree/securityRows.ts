@@ -3,7 +3,7 @@ import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/appNames';
 import { hasAbility } from '../../core/model/abilities';
 import type { SecuritySeen } from '../../core/admin/securityWatch';
-import { describeServices } from '../../core/model/exposure';
+import { describeServices, isShielded } from '../../core/model/exposure';
 import { wildcardDomain } from '../../core/model/names';
 import { describeMoving } from '../../core/model/reservedIp';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -159,7 +159,9 @@ function cloudFacts(cluster: ClusterSnapshot): Fact[] {
           }
         : {
             ...ports,
-            text: describePorts(publicPorts, sshFrom),
+            text:
+              describePorts(publicPorts, sshFrom) +
+              (isPlatformInstalled(cluster) && isClosedOff(cluster) ? ' · closed for apps' : ''),
             state: 'good',
             ...explainPorts(cluster, publicPorts),
           },
@@ -196,8 +198,40 @@ function explainPorts(
 }
 
 function platformFacts(cluster: ClusterSnapshot, seen: SecuritySeen | undefined): Fact[] {
-  return isPlatformInstalled(cluster) && hasAbility(cluster, 'users') ? [adminFact(seen), registrationFact(seen)] : [];
+  if (!isPlatformInstalled(cluster) || !hasAbility(cluster, 'users')) return [];
+  return [
+    awaitsAdministrator(cluster, seen) ? NO_ADMIN_YET : adminFact(seen),
+    isClosedOff(cluster) && seen?.registration === 'enabled' ? OPEN_BEHIND_FIREWALL : registrationFact(seen),
+  ];
 }
+
+const isClosedOff = ({ exposure, software }: ClusterSnapshot): boolean =>
+  exposure !== undefined && isShielded(exposure, software.publicPorts);
+
+/** Whether the step that registers the administrator is still to come. That is no problem while nobody can reach the platform. */
+export const awaitsAdministrator = (cluster: ClusterSnapshot, seen: SecuritySeen | undefined): boolean =>
+  isClosedOff(cluster) &&
+  seen?.admin === undefined &&
+  (cluster.guideSteps !== undefined || seen?.registration === 'enabled');
+
+const NO_ADMIN_YET: Fact = {
+  id: 'admin',
+  label: 'Administrator',
+  text: 'not set up yet',
+  state: 'unknown',
+  explanation:
+    'Start Platform and Open Router Ports register the administrator. If you have registered one yourself, run Log In as Administrator.',
+};
+
+const OPEN_BEHIND_FIREWALL: Fact = {
+  id: 'registration',
+  label: 'Registration',
+  text: 'open, behind closed ports',
+  state: 'unknown',
+  explanation:
+    "The Internet can't reach the controller. Open Router Ports closes registration before it opens the ports.",
+  remedy: CHANGE_REGISTRATION,
+};
 
 function adminFact(seen: SecuritySeen | undefined): Fact {
   const row = { id: 'admin', label: 'Administrator' };

@@ -1,3 +1,4 @@
+import type * as vscode from 'vscode';
 import { hasAbility, missingAbility } from '../../core/model/abilities';
 import { notFound } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -7,8 +8,10 @@ import type { UnitVerb } from '../../core/ports/admin';
 import type { Command, Services } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
+import { groupUnits, type UnitGroup } from '../rows/subsystems';
 import { resolveTarget, Target, type Call } from '../target';
 import { withLoginStep, openNodeTerminal } from '../terminals/openNodeTerminal';
+import { describeKnownUnits } from './unitRows';
 
 const JOURNAL_LINES = 200;
 
@@ -39,11 +42,20 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
     return { cluster, unit, ...(call.args.has('node') ? { node: call.args.string('node') } : {}) };
   }
   const { unitName, nodeName } = call.target ?? {};
-  const names = [...new Set(cluster.units.map(({ name }) => name))].sort();
-  const unit = unitName ?? (await choose(names, { title: `Which unit do you want to ${verb}?` }));
+  const unit =
+    unitName ?? (await choose(unitItems(cluster, verb), { title: `Which unit do you want to ${verb}?` }))?.label;
   if (unit === undefined) return undefined;
   call.target = new Target(cluster.id, nodeName, unit);
   return { cluster, unit, ...(nodeName === undefined ? {} : { node: nodeName }) };
+}
+
+/** The units that don't run come first for a start. */
+function unitItems(cluster: ClusterSnapshot, verb: string): vscode.QuickPickItem[] {
+  const groups = groupUnits(cluster, () => true).filter(({ instances }) => instances.length > 0);
+  const rank = ({ healths }: UnitGroup): number => Number(verb === 'start' && !healths.includes('stopped'));
+  return groups
+    .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, 'en', { numeric: true }))
+    .map((group) => ({ label: group.name, description: describeKnownUnits(cluster, [group]) }));
 }
 
 /** Asks for the node if the unit runs on several. */
@@ -73,8 +85,14 @@ export const unitCommand =
     const found = await findUnit(services, call, verb);
     if (found === undefined) return;
     const { cluster, unit, node } = found;
-    if (verb === 'stop' && call.by === 'user' && !(await isStopConfirmed(unit))) return;
     const core = await services.operator.get();
+    if (call.by === 'user' && verb !== 'restart') {
+      await withProgress(`Checking ${unit}`, () => core.refresh(cluster.id));
+      if (isNeedless(services.operator.find(cluster.id) ?? cluster, unit, verb)) {
+        return tell(call, `${unit} is already ${verb === 'start' ? 'running' : 'stopped'}.`);
+      }
+      if (verb === 'stop' && !(await isStopConfirmed(unit))) return;
+    }
     const { doing, done } = WORDS[verb];
     await withProgress(
       `${doing} ${unit}`,
@@ -83,6 +101,14 @@ export const unitCommand =
     );
     tell(call, `${done} ${unit}.`);
   };
+
+/** A unit that fleet still wants to run is not stopped, even if none of its instances runs. */
+function isNeedless(cluster: ClusterSnapshot, unit: string, verb: 'start' | 'stop'): boolean {
+  const healths = groupUnits(cluster, (name) => name === unit).flatMap((group) => group.healths);
+  const isWanted = cluster.platform?.stopped.includes(unit) !== true && cluster.stoppedUnit !== unit;
+  const goal = verb === 'start' ? 'running' : 'stopped';
+  return isWanted === (verb === 'start') && healths.length > 0 && healths.every((health) => health === goal);
+}
 
 async function isStopConfirmed(unit: string): Promise<boolean> {
   const detail = 'The unit stops on all nodes until you start it again.';

@@ -1,12 +1,20 @@
 import type { Journal } from '../../../core/model/journal';
 import { record, unverified, type Run, type Step } from '../../../core/ports/step';
+import { isPlatformShielded } from '../../../core/provision/firewall';
 import { readAdminAccount } from '../apps/adminAccount';
 import { registerAdmin } from './registerAdmin';
-import { changeRegistrationMode, readRegistrationMode, waitForRegistrationMode } from './registration';
+import { changeRegistrationMode, closeRegistration, isClosed, readRegistrationMode } from './registration';
 
 async function note(run: Run, admin: NonNullable<Journal['admin']>): Promise<void> {
   if (run.journal.data.admin !== admin) await record(run, { admin });
 }
+
+/**
+ * A user who types the guide's commands may close registration before anyone has registered, which locks everyone out. It is then
+ * opened for the administrator, but only while nobody else can reach the controller.
+ */
+const mayReopen = async (run: Run): Promise<boolean> =>
+  run.journal.data.spec.stepByStep === true && (await isPlatformShielded(run));
 
 const registerStep: Step = {
   id: 'registerAdmin',
@@ -18,37 +26,38 @@ const registerStep: Step = {
     const account = await readAdminAccount(run);
     if (admin === 'registering') return account?.token !== undefined;
     // The user has logged in, or the owner has decided who may register.
-    const isDecided = account !== undefined || (await readRegistrationMode(run)) !== 'enabled';
+    const isDecided =
+      account !== undefined || ((await readRegistrationMode(run)) !== 'enabled' && !(await mayReopen(run)));
     if (isDecided) await note(run, 'settled');
     return isDecided;
   },
 
   async apply(run) {
     await note(run, 'registering');
-    if (!(await registerAdmin(run))) await note(run, 'settled');
+    const mode = await readRegistrationMode(run);
+    const reopens = mode !== 'enabled' && (await mayReopen(run));
+    if (reopens) await changeRegistrationMode(run, 'enabled');
+    const isRegistered = await registerAdmin(run);
+    if (reopens) await changeRegistrationMode(run, isClosed(mode) ? mode : 'admin_only');
+    if (!isRegistered) await note(run, 'settled');
   },
 
   verify: unverified, // `apply` ends when the controller has answered.
 };
 
-/** Administrators can still add users. `disabled` would refuse these too. */
 const closeStep: Step = {
   id: 'closeRegistration',
   title: 'Close registration',
 
-  observe: (run) => Promise.resolve(run.journal.data.admin === 'settled'),
+  observe: ({ journal: { data } }) => Promise.resolve(data.admin === 'settled' && data.spec.stepByStep !== true),
 
-  async apply(run) {
-    const mode = await readRegistrationMode(run);
-    if (mode === 'enabled') await changeRegistrationMode(run, 'admin_only');
-    else await waitForRegistrationMode(run, mode);
-  },
+  apply: closeRegistration,
 
   verify: (run) => note(run, 'settled'),
 };
 
 /**
  * Run after the platform has started and before its ports are opened: the first user to register becomes its administrator. Both
- * are done once. Later the owner decides.
+ * are done until the setup has ended. Later the owner decides.
  */
 export const adminSteps: readonly Step[] = [registerStep, closeStep];

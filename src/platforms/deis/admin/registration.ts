@@ -25,8 +25,17 @@ export async function changeRegistrationMode(run: Run, mode: RegistrationMode): 
   await waitForRegistrationMode(run, mode);
 }
 
+export const isClosed = (mode: string): mode is 'admin_only' | 'disabled' =>
+  mode === 'admin_only' || mode === 'disabled';
+
+/** Keeps a closed mode that the user has set. Otherwise it sets `admin_only`, with which administrators can still add users. */
+export async function closeRegistration(run: Run): Promise<void> {
+  const mode = await readRegistrationMode(run);
+  await (isClosed(mode) ? waitForRegistrationMode(run, mode) : changeRegistrationMode(run, 'admin_only'));
+}
+
 /** Waits until registrations are accepted and refused by this mode, whatever etcd says. */
-export async function waitForRegistrationMode(run: Run, mode: string): Promise<void> {
+async function waitForRegistrationMode(run: Run, mode: string): Promise<void> {
   const check = (): Promise<boolean> => onAnyNode(run, (node) => isFollowed(run, node, mode));
   await waitFor(run, async () => (await ignoreUnavailable(check)) === true, {
     timeoutMs: TIMEOUT_MS,

@@ -10,11 +10,12 @@ import { clientsOf } from '../clients/clients';
 import { addUser } from './addUser';
 import { adminSteps } from './adminSteps';
 import { isAdministrator } from './registerAdmin';
-import { changeRegistrationMode, readRegistrationMode } from './registration';
+import { changeRegistrationMode, closeRegistration, readRegistrationMode } from './registration';
 
 /** The users of the Deis controller. */
 export const users: Users = {
   adminSteps,
+  closeRegistration,
   readAdmin: async (run) => (await readAdminAccount(run))?.username,
 
   async readLogin(run) {

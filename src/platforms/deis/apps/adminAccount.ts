@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { ClusterError } from '../../../core/model/errors';
 import { parseReply } from '../../../core/parse/reply';
 import type { SecretStore } from '../../../core/ports/host';
+import type { OpenJournal } from '../../../core/ports/step';
 import { adminSecret } from '../../../core/model/secretKeys';
 
 const schema = v.object({ username: v.string(), password: v.string(), token: v.optional(v.string()) });
@@ -12,6 +13,7 @@ export type AdminAccount = v.InferOutput<typeof schema>;
 interface Owner {
   readonly clusterId: string;
   readonly secrets: SecretStore;
+  readonly journal?: OpenJournal;
 }
 
 export async function readAdminAccount({ clusterId, secrets }: Owner): Promise<AdminAccount | undefined> {
@@ -23,6 +25,13 @@ export async function readAdminAccount({ clusterId, secrets }: Owner): Promise<A
 export async function requireAdminAccount(owner: Owner): Promise<AdminAccount> {
   const account = await readAdminAccount(owner);
   if (account !== undefined) return account;
+  const { spec, admin } = owner.journal?.data ?? {};
+  if (spec?.stepByStep === true && admin !== 'settled') {
+    throw new ClusterError('No administrator is registered yet. Run Open Router Ports, which registers one.', {
+      code: 'loginRejected',
+      remedy: 'openRouterPorts',
+    });
+  }
   throw new ClusterError(
     'The administrator of this platform is not known on this computer. Run Log In as Administrator.',
     { code: 'loginRejected', remedy: 'logIn' },

@@ -8,6 +8,7 @@ import { highestRouter } from '../model/platformUnits';
 import { baseStep } from '../setup/baseStep';
 import { fleetChecksumStep } from '../setup/fleetChecksumStep';
 import { fleetStep } from '../setup/fleetStep';
+import { swapFileStep } from '../setup/guideSteps';
 import { isSwapLaunched, verifySwapStep } from '../setup/swapStep';
 import { refuseToLeaveCeph } from './ceph';
 import { joinCephStep, keepFounderStep } from './cephFounder';
@@ -70,6 +71,7 @@ const joinSteps = (name: string, spec: ClusterSpec): Step[] => [
   joinEtcdStep(name),
   inScope([name], fleetStep),
   ...(hasSwapUnit(spec) ? [inScope([name], verifySwapIfLaunched)] : []),
+  ...(hasSwapUnit(spec) && spec.stepByStep === true ? [inScope([name], swapFileStep)] : []),
   addRouterStep,
   placeUnitsStep(name),
   joinCephStep(name),

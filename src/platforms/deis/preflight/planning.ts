@@ -32,6 +32,7 @@ export const deisPlanning: Planning = {
 function describe(spec: ClusterSpec): PlanTexts {
   const hasSwap = hasSwapUnit(spec);
   const ifInstalled = (text: string): string[] => (spec.installPlatform ? [text] : []);
+  const isStepByStep = spec.stepByStep === true;
   return {
     caveat:
       'For demonstration. Fault tolerant does not mean highly available: when nodes fail, the cluster keeps working, but services are interrupted while they move to other nodes.',
@@ -43,7 +44,7 @@ function describe(spec: ClusterSpec): PlanTexts {
       [
         'Deis platform',
         spec.installPlatform
-          ? `${plain(spec.release)}, installed and started, with ${spec.routerMeshSize} routers. The unit files are always those of ${UNITS_RELEASE}`
+          ? `${plain(spec.release)}, installed and started${isStepByStep ? ' by you' : ''}, with ${spec.routerMeshSize} routers. The unit files are always those of ${UNITS_RELEASE}`
           : 'not installed',
       ],
     ],
@@ -55,12 +56,18 @@ function describe(spec: ClusterSpec): PlanTexts {
       ),
     ],
     calls: [
-      `SSH: wait for ${hasSwap ? 'etcd, fleet and swap' : 'etcd and fleet'} on every node`,
-      ...ifInstalled('SSH: run deisctl config, install and start, and wait until every unit runs'),
+      `SSH: wait for ${hasSwap && !isStepByStep ? 'etcd, fleet and swap' : 'etcd and fleet'} on every node`,
+      ...(isStepByStep
+        ? []
+        : ifInstalled('SSH: run deisctl config, install and start, and wait until every unit runs')),
     ],
     portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only you can add users.' },
-    afterwards: ifInstalled(
-      'You are the administrator of the platform. Others can register only if you add them: run **Add User**.',
-    ),
+    afterwards: isStepByStep
+      ? [
+          "You take the guide's other steps. The Clusters view shows the next one, and the command that you can type in an SSH terminal instead.",
+        ]
+      : ifInstalled(
+          'You are the administrator of the platform. Others can register only if you add them: run **Add User**.',
+        ),
   };
 }

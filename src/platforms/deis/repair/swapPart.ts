@@ -22,6 +22,8 @@ export const swapPart: Part = {
       return { missing: [], left: [] };
     }
     const isLaunched = await isSwapLaunched(run);
+    // The user has yet to take this step.
+    if (!isLaunched && run.journal.data.spec.stepByStep === true) return { missing: [], left: [] };
     const { problems, unreachable } = await checkNodes(run);
     return {
       missing: [

@@ -56,7 +56,7 @@ export function createConfigureStep(changes: PlatformConfig): Step {
  * deisctl reads the key from a file on the node. The output is dropped, because the original deisctl prints the stored
  * key in base64.
  */
-async function setPrivateKey(run: Run, node: NodeConnection, key: string): Promise<void> {
+export async function setPrivateKey(run: Run, node: NodeConnection, key: string): Promise<void> {
   const file = `/home/core/.deis-key-${randomBytes(6).toString('hex')}`;
   try {
     const write = ['sh', '-c', 'umask 077 && cat > "$1"', 'sh', file];

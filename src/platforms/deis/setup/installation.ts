@@ -12,6 +12,7 @@ import type { PlatformVerb } from '../../../core/model/requests';
 import { machineWord } from '../../../core/model/providers';
 import type { Step } from '../../../core/ports/step';
 import { fleetStep } from './fleetStep';
+import { refuseEarlyStep } from './guideSteps';
 import { installStep } from './installStep';
 import { preseedStep } from './preseedStep';
 import { startStep } from './startStep';
@@ -39,6 +40,7 @@ export const installation: Installation = {
       'openSettings',
     );
   },
+  refuseEarly: refuseEarlyStep,
   parts: (release) => ({
     images: platformImages(release).map(({ name }) => name),
     urls: [DOCKER, ETCD, FLEET].map(({ url }) => url),

@@ -1,9 +1,10 @@
 import { readBootstrapSecret, readFirstLogin } from '../../../core/ssh/keys/firstLogin';
+import type { ClusterSpec } from '../../../core/model/cluster';
 import { HTTP_PORT } from '../../../core/model/network';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
 import { nodeNamed, withNode } from '../../../core/ssh/nodes';
 import type { BootCondition, PlatformSetup } from '../../../core/ports/platform';
-import type { Run } from '../../../core/ports/step';
+import type { Run, Step } from '../../../core/ports/step';
 import { adminSteps } from '../admin/adminSteps';
 import { baseOf } from '../bases/base';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
@@ -20,6 +21,7 @@ import { discoveryStep } from './discoveryStep';
 import { etcdStep } from './etcdStep';
 import { fleetChecksumStep } from './fleetChecksumStep';
 import { fleetStep } from './fleetStep';
+import { platformKeyStep, swapFileStep } from './guideSteps';
 import { installStep } from './installStep';
 import { preseedStep } from './preseedStep';
 import { startStep } from './startStep';
@@ -49,20 +51,29 @@ const swapAgain: BootCondition = {
   },
 };
 
+const platformSteps = (spec: ClusterSpec): Step[] => [
+  ...(hasSwapUnit(spec) ? [swapStep] : []),
+  // Images are pulled in the background. The platform is installed only after swap is verified on every node.
+  ...(spec.installPlatform ? [preseedStep, deisctlStep, configureStep] : []),
+  ...(hasSwapUnit(spec) ? [verifySwapStep] : []),
+  ...(spec.installPlatform ? [installStep, startStep, ...adminSteps] : []),
+];
+
+/** What the nodes need so that the user can type the guide's commands there. */
+const preparationSteps = (spec: ClusterSpec): Step[] => [
+  ...(hasSwapUnit(spec) ? [swapFileStep] : []),
+  preseedStep,
+  deisctlStep,
+  platformKeyStep,
+];
+
 /** The steps of the guide. */
 export const deisSetup: PlatformSetup = {
   first: (spec) => (baseOf(spec.image).hasSetup ? [fleetChecksumStep] : []),
   beforeMachines: (spec) => (spec.bootstrap === 'discovery' ? [discoveryStep] : []),
   userData: userDataOf,
   form: () => [baseStep, etcdStep],
-  install: (spec) => [
-    fleetStep,
-    ...(hasSwapUnit(spec) ? [swapStep] : []),
-    // Images are pulled in the background. The platform is installed only after swap is verified on every node.
-    ...(spec.installPlatform ? [preseedStep, deisctlStep, configureStep] : []),
-    ...(hasSwapUnit(spec) ? [verifySwapStep] : []),
-    ...(spec.installPlatform ? [installStep, startStep, ...adminSteps] : []),
-  ],
+  install: (spec) => [fleetStep, ...(spec.stepByStep === true ? preparationSteps(spec) : platformSteps(spec))],
   answeringPorts,
   afterBoot: { votes: etcdMember, withQuorum: [fleetMachine, swapAgain] },
 };

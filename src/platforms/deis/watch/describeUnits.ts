@@ -2,7 +2,9 @@ import { hasWholeSwap } from '../../../core/model/cluster';
 import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
 import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/units';
 import type { UnitView, Units } from '../../../core/ports/units';
+import { defaultDomain } from '../../../core/ssh/readDomain';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
+import { describeGuideSteps } from '../model/guideSteps';
 import { BUILDER, isPlatformUnit, SWAP_UNIT } from '../model/platformUnits';
 import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
@@ -54,14 +56,33 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
     platform: seen && describePlatform(view, seen),
     isCurrent,
   };
-  return {
+  const common = {
     ...found,
     processes: findProcesses(rows, found.missingUnits),
     isInstalled: seen?.units.some(({ name }) => isDeisUnit(name)) ?? view.spec.installPlatform,
     outsiders: new Map(absent.map(({ instanceId }) => [instanceId, 'fleet'])),
-    trouble: describeAbsent(absent) ?? describeTrouble(nodes, found, wanted),
-    ...describeLosses(view, fleet, found.platform, wanted),
   };
+  if (view.spec.stepByStep !== true) {
+    const trouble = describeAbsent(absent) ?? describeTrouble(nodes, found, wanted);
+    return { ...common, trouble, ...describeLosses(view, fleet, found.platform, wanted) };
+  }
+  // What is missing or still starting belongs to a step that the user has yet to finish.
+  const failed = wanted.filter((row) => healthOf(row) === 'failed');
+  const domain = defaultDomain(view.journal ?? {}) ?? 'DOMAIN';
+  return {
+    ...common,
+    guideSteps: seen === undefined ? [] : describeGuideSteps(view.spec, domain, seen),
+    trouble: describeAbsent(absent) ?? describeTrouble(nodes, { missingUnits: [], missingRows: [], isCurrent }, failed),
+    losses: describeLongAbsent(view, fleet),
+    lostUnits: [],
+  };
+}
+
+function describeLongAbsent(view: UnitView, fleet: FleetSeen): string[] {
+  const loss = describeAbsent(
+    findAbsent(fleet, view).filter(({ machineId = '' }) => fleet.absences?.[machineId]?.isLong),
+  );
+  return loss === undefined || !view.isCurrent ? [] : [loss];
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -92,7 +113,7 @@ function describeLosses(
   fleet: FleetSeen,
   platform: PlatformSnapshot | undefined,
   wanted: readonly ObservedUnit[],
-): Pick<Units, 'losses' | 'lostUnits'> {
+): Pick<Units, 'losses' | 'lostUnits' | 'stoppedUnit'> {
   if (!view.isCurrent) return { losses: [], lostUnits: [] };
   const swap = fleet.units.find(({ name }) => name === SWAP_UNIT);
   const isSwapLost = hasSwapUnit(view.spec) && swap === undefined;
@@ -101,14 +122,17 @@ function describeLosses(
     (row) => isPlatformUnit(row.name) && row.node !== undefined && healthOf(row) === 'stopped',
   );
   const losses = [
-    describeAbsent(findAbsent(fleet, view).filter(({ machineId = '' }) => fleet.absences?.[machineId]?.isLong)),
+    ...describeLongAbsent(view, fleet),
     isSwapLost ? `${SWAP_UNIT} is missing from fleet` : isSwapStopped ? `${SWAP_UNIT} is stopped` : undefined,
     ...(hasSwapUnit(view.spec) ? findSwapLosses(view, wanted) : []),
     // A platform that is completely stopped was stopped on purpose.
     platform?.state === 'incomplete' ? describePlatformTrouble(platform) : undefined,
     ...resting.map(({ name, node = '' }) => `${name} is not running on ${node}`),
-  ];
-  return { losses: losses.filter((loss) => loss !== undefined), lostUnits: isSwapLost ? [SWAP_UNIT] : [] };
+  ].filter((loss) => loss !== undefined);
+  const isOnlyStopped = platform?.state === 'incomplete' && platform.missing.length === 0;
+  const stopped = [...(isSwapStopped ? [SWAP_UNIT] : []), ...(isOnlyStopped ? platform.stopped : [])];
+  const stoppedUnit = losses.length === 1 && stopped.length === 1 ? stopped[0] : undefined;
+  return { losses, lostUnits: isSwapLost ? [SWAP_UNIT] : [], stoppedUnit };
 }
 
 function findSwapLosses({ spec, nodes }: UnitView, wanted: readonly ObservedUnit[]): string[] {

@@ -34,6 +34,8 @@ export const fleetSeen = v.object({
   crashes: v.exactOptional(v.record(text, crash)),
   /** The wanted number of routers, from etcd. Only read while there are fewer routers than nodes. */
   routerCount: v.exactOptional(number),
+  /** Whether etcd has the platform's domain. Only read during a step-by-step setup. */
+  hasDomain: v.exactOptional(v.boolean()),
 });
 
 export interface FleetSeen extends v.InferOutput<typeof fleetSeen> {

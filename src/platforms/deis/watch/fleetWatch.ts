@@ -1,5 +1,6 @@
 import type { Look, UnitWatch } from '../../../core/ports/units';
 import type { Clients } from '../clients/clients';
+import { DOMAIN_KEY } from '../clients/storedConfig';
 import { isPlatformUnit } from '../model/platformUnits';
 import { hasRoomForRouter, parseRouterCount, ROUTER_COUNT_KEY } from '../model/routerCount';
 import { findArrivals } from './arrivals';
@@ -23,10 +24,11 @@ export const createFleetWatch = (clients: Clients): UnitWatch<FleetSeen> => ({
 
 async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promise<void> {
   const { connection, spec, signal } = look;
-  const [machines, units, listed] = await Promise.all([
+  const [machines, units, listed, domain] = await Promise.all([
     fleet.listMachines(connection, signal),
     fleet.listUnits(connection, signal),
     fleet.listInstances(connection, signal),
+    spec.stepByStep === true ? etcd.getKey(connection, DOMAIN_KEY, signal) : undefined,
   ]);
   // fleet's list has pages: an instance is on two of them if others appear between the calls.
   const instances = [...new Map(listed.map((each) => [`${each.name} ${each.machineId}`, each])).values()];
@@ -44,6 +46,7 @@ async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promi
     absences: keepAbsences(before, machines, arrival.away),
     arrivals: findArrivals(before, { units, instances, ...arrival }),
     ...(routerCount === undefined ? {} : { routerCount }),
+    ...((domain ?? '') !== '' && { hasDomain: true }),
   }));
 }
 

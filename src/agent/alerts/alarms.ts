@@ -35,6 +35,8 @@ const DELAYS = {
   // An agent that has just started needs a moment to find out.
   rebootDue: { begin: 0, end: 120 },
   updates: { begin: 0, end: 120 },
+  // After a release, the new processes may soon write the same files again.
+  updatesWait: { begin: 0, end: 600 },
   oldSystem: { begin: 0, end: 0 },
 } as const;
 export type Kind = keyof typeof DELAYS;

@@ -80,6 +80,7 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
   }),
   rebootDue: () => 'The nodes have rebooted, or will do so in the weekly window.',
   updates: () => 'Security updates work again.',
+  updatesWait: (name) => `Security updates no longer wait for the data of ${name}.`,
   oldSystem: () => "The nodes' version of Debian has more than half a year of regular support left.",
   reservedIp: () => ({
     ended: 'The cluster can move its reserved IP again.',

@@ -1,6 +1,7 @@
 import { joinNames } from '../../core/model/format';
 import { WEEK_MS } from '../../core/model/reboots';
 import type { Agent } from '../apps/agent';
+import { findAppsWithData } from '../upkeep/dataOnNode';
 import type { Check } from './alarms';
 import { plainName } from './messages';
 
@@ -8,10 +9,13 @@ import { plainName } from './messages';
 const MISSED_WINDOWS_MS = (15 / 7) * WEEK_MS;
 
 /** One alarm for the whole cluster, because all nodes get a kernel fix at about the same time. */
-function checkDueReboots({ view, peers }: Agent): Check {
+function checkDueReboots(agent: Agent): Check {
+  const { view, peers } = agent;
   const { members, state } = view.known;
   const window = state.reboots?.window;
   const overdue = members.filter(({ address }) => {
+    // That has an alarm of its own.
+    if (window !== undefined && findAppsWithData(agent, address).length > 0) return false;
     const since = peers.lastReport(address)?.rebootDueSince ?? Infinity;
     return Date.now() - Math.max(since, window?.since ?? 0) >= (window === undefined ? WEEK_MS : MISSED_WINDOWS_MS);
   });

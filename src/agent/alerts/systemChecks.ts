@@ -1,7 +1,9 @@
-/** The checks of the nodes' operating system. One alarm stands for all nodes, because they share the cause. */
+/** The checks of the nodes' operating system. One alarm stands for all nodes that share the cause. */
 import { joinNames } from '../../core/model/format';
+import { WEEK_MS } from '../../core/model/reboots';
 import type { Agent } from '../apps/agent';
 import { DAY } from '../system/timing';
+import { findAppsWithData } from '../upkeep/dataOnNode';
 import type { Check } from './alarms';
 import { plainName } from './messages';
 
@@ -23,6 +25,24 @@ function checkUpdates({ view, peers }: Agent): Check {
   return { kind: 'updates', subject: '', problem: names.length > 0 ? problem : undefined };
 }
 
+/** One alarm for each app whose data keeps updates or weekly reboots waiting. */
+function checkWaitingUpdates(agent: Agent): Check[] {
+  const { members, state } = agent.view.known;
+  const window = state.reboots?.window;
+  const overdue = members.filter(({ address }) => {
+    const reboot = Math.max(agent.peers.lastReport(address)?.rebootDueSince ?? Infinity, window?.since ?? Infinity);
+    return Date.now() - Math.min(state.turn?.waitingSince?.[address] ?? Infinity, reboot) >= WEEK_MS;
+  });
+  return state.apps.map(({ name }) => {
+    const nodes = overdue.filter(({ address }) => findAppsWithData(agent, address).includes(name));
+    const problem = {
+      cause: `Security updates of ${joinNames(nodes.map(({ hostname }) => plainName(hostname)).sort())} have been waiting for a week, because they would erase the data that ${plainName(name)} keeps on its own disk.`,
+      advice: "Click the warning under the app's row in the Clusters view, and move the data or dismiss the warning.",
+    };
+    return { kind: 'updatesWait', subject: name, problem: nodes.length > 0 ? problem : undefined };
+  });
+}
+
 function checkSystemAge(): Check {
   const problem = {
     cause:
@@ -32,4 +52,4 @@ function checkSystemAge(): Check {
   return { kind: 'oldSystem', subject: '', problem: Date.now() >= OLD_SYSTEM_AT ? problem : undefined };
 }
 
-export const checkSystem = (agent: Agent): Check[] => [checkUpdates(agent), checkSystemAge()];
+export const checkSystem = (agent: Agent): Check[] => [checkUpdates(agent), ...checkWaitingUpdates(agent), checkSystemAge()];

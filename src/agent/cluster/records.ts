@@ -189,6 +189,8 @@ const TurnRecord = v.looseObject({
   isWeekly: v.optional(v.boolean()),
   /** The last node that began to install updates, until it has reported that it works. */
   unproven: v.optional(v.string()),
+  /** By address: since when a node's automatic updates leave out what would drain it, because an app keeps data there. */
+  waitingSince: v.optional(v.record(v.string(), v.number())),
 });
 export type TurnRecord = v.InferOutput<typeof TurnRecord>;
 

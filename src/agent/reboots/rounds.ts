@@ -9,6 +9,7 @@ import { withRedisWork } from '../redis/status';
 import { replaceFile, RUN_FOLDER } from '../system/files';
 import { mustRun } from '../system/program';
 import { Durations, log, MINUTE, repeat, SECOND } from '../system/timing';
+import { findAppsWithData } from '../upkeep/dataOnNode';
 import { endTurn, findCommandDelay, findFault, findJobDelay, renewTurn, takeTurn } from '../upkeep/turn';
 import { readRebootDueSince } from '../upkeep/upkeepStatus';
 import { findUnhealthyNode, findUnrest, findHeldAddress } from './obstacles';
@@ -70,12 +71,13 @@ class RebootRounds {
     this.#waitsFor = waitsFor;
   }
 
-  /** With the leader last, there is only one election. */
+  /** With the leader last, there is only one election. A node on which an app keeps data is left out. */
   #isNext({ tried }: NonNullable<RebootsRecord['round']>): boolean {
     const { address, view, peers } = this.agent;
     const due = view.known.members
       .map((member) => member.address)
-      .filter((each) => !tried.includes(each) && peers.lastReport(each)?.rebootDueSince !== undefined);
+      .filter((each) => !tried.includes(each) && peers.lastReport(each)?.rebootDueSince !== undefined)
+      .filter((each) => findAppsWithData(this.agent, each).length === 0);
     return due.includes(address) && (!view.isLeader || due.length === 1);
   }
 

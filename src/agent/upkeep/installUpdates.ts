@@ -27,6 +27,7 @@ const isOfDatabase = (name: string): boolean =>
   existsSync(DATABASE_SETTINGS) && ['etcd-server', 'patroni', 'postgresql-17', 'postgresql-17-pgvector'].includes(name);
 const isOfRedis = (name: string): boolean => name === REDIS_PACKAGE && existsSync(REDIS_SETTINGS);
 const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name) || isOfRedis(name);
+const needsDrain = (name: string): boolean => ENGINE.includes(name) || isOfDatabase(name) || isOfRedis(name);
 const WAIT_MS = 30 * MINUTE;
 
 /** Resolves when the node may go down. `endsCommands`: the containers will stop. A reboot decides that by itself. */
@@ -57,7 +58,7 @@ async function waitUntilWell(): Promise<void> {
   }
 }
 
-/** Resolves with a sentence if packages had to wait. */
+/** Resolves with a sentence if packages had to wait for the quorum. Those that wait for an app's data are no failure. */
 async function upgrade(
   address: string,
   planned: readonly string[],
@@ -65,22 +66,27 @@ async function upgrade(
 ): Promise<string | undefined> {
   const turn: Input<'takeTurn'> = { address, purpose: 'updates', drains: false };
   let isWell = false;
+  let isWaiting: boolean | undefined;
   let renewing: NodeJS.Timeout | undefined;
   let renewed: Promise<unknown> | undefined;
   try {
-    const { neededBecause } = await waitForTurn(turn);
+    const { neededBecause, hasData = false } = await waitForTurn(turn);
     renewing = setInterval(() => {
       renewed = callOwnAgent('takeTurn', turn).catch(reportIfUnexpected);
     }, TURN.renewMs);
     const postponed = neededBecause === undefined ? [] : planned.filter(isDisruptive);
-    const packages =
-      postponed.length === 0
-        ? planned
-        : (await planUpgrade((name) => isBlacklisted(name) || isDisruptive(name))).packages;
+    const isHeld = (name: string): boolean =>
+      (neededBecause !== undefined && isDisruptive(name)) || (hasData && needsDrain(name));
+    const packages = planned.some(isHeld)
+      ? (await planUpgrade((name) => isBlacklisted(name) || isHeld(name))).packages
+      : planned;
+    const waiting = hasData ? planned.filter(needsDrain) : [];
+    isWaiting = waiting.length > 0;
+    if (isWaiting) log(`The update of ${joinNames(waiting)} waits, because a drain would erase the data of an app.`);
     const isOfEngine = packages.some((name) => ENGINE.includes(name));
     // Before the drain too, so that a long command does not keep the node drained in vain.
     if (isOfEngine) await waitForTurn(turn, true);
-    turn.drains = isOfEngine || packages.some((name) => isOfDatabase(name) || isOfRedis(name));
+    turn.drains = packages.some(needsDrain);
     if (turn.drains) await waitForTurn(turn, isOfEngine);
     log(`Upgrading ${packages.join(', ') || 'nothing'}`);
     await finishInstalls();
@@ -100,7 +106,7 @@ async function upgrade(
   } finally {
     clearInterval(renewing);
     await renewed;
-    await callOwnAgent('endTurn', { ...turn, isWell }).catch((error: unknown) =>
+    await callOwnAgent('endTurn', { ...turn, isWell, isWaiting }).catch((error: unknown) =>
       log(`The leader will end the turn: ${messageOf(error)}`),
     );
   }

@@ -11,6 +11,7 @@ import { HEALTH_PATH, PORTS, type Input, type Result } from '../../protocol';
 import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
+import { findAppsWithData } from './dataOnNode';
 import { readUpdateFailure } from './upkeepStatus';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -143,8 +144,11 @@ export async function takeTurn(
   // A node asks its own agent before an automatic update, so the stored failure is that node's.
   const change = findChange(agent) ?? findJobDelay(appsWithRuns, (await readUpdateFailure())?.since);
   const findRefusal = (turn: TurnRecord) => judgeUpdate(faults, input.address, turn).refusal ?? change;
+  const appsWithData = isUpdate ? findAppsWithData(agent, input.address) : [];
+  // A drain that has begun, such as that of Update Nodes, has already moved the processes.
+  const hasData = ({ drains }: TurnRecord): boolean => appsWithData.length > 0 && !drains;
   const turn = await updateTurn((current) => {
-    const taken = withTurn(current, input, Date.now());
+    const taken = withTurn(current, { ...input, drains: input.drains && !hasData(current) }, Date.now());
     if (!isUpdate || current.address !== undefined) return taken;
     if (findRefusal(current) !== undefined) return current;
     return faults.get(input.address) === undefined ? { ...taken, unproven: input.address } : taken;
@@ -154,8 +158,9 @@ export async function takeTurn(
     const neededBecause = purposes.includes('reboot')
       ? undefined
       : (judgeUpdate(faults, address, turn).neededBecause ?? database.shortage);
-    const work = neededBecause ?? database.shortage ?? database.delay ?? findWork(agent, member);
-    return { purposes, neededBecause, appsWithRuns, waitsFor: input.drains ? work : undefined };
+    const data = hasData(turn) ? `a drain would erase the data of ${joinNames(appsWithData)}` : undefined;
+    const work = neededBecause ?? data ?? database.shortage ?? database.delay ?? findWork(agent, member);
+    return { purposes, neededBecause, appsWithRuns, hasData: hasData(turn), waitsFor: input.drains ? work : undefined };
   }
   const other = members.find((each) => each.address === address)?.hostname ?? address;
   const doing = turn.isWeekly === true ? 'in its weekly reboot' : 'being updated';
@@ -170,11 +175,17 @@ export const renewTurn = (address: string): Promise<unknown> =>
       : turn,
   );
 
+function withWaiting(turn: TurnRecord, address: string, isWaiting: boolean): TurnRecord {
+  const { [address]: since = Date.now(), ...others } = turn.waitingSince ?? {};
+  return { ...turn, waitingSince: isWaiting ? { ...others, [address]: since } : others };
+}
+
 export const endTurn = (claim: Claim<'endTurn'>): Promise<unknown> =>
   updateTurn((turn) => {
-    const { address, purpose, isWell } = claim;
+    const { address, purpose, isWell, isWaiting } = claim;
     if (turn.address !== address || isOthers(turn, claim)) return turn;
     const purposes = turn.purposes.filter((each) => each !== purpose);
-    const rest = { ...turn, purposes, ...(isWell === true && { unproven: undefined }) };
+    const noted = isWaiting === undefined ? turn : withWaiting(turn, address, isWaiting);
+    const rest = { ...noted, purposes, ...(isWell === true && { unproven: undefined }) };
     return purposes.length === 0 ? withoutTurn(rest) : rest;
   });

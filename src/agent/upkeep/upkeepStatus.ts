@@ -7,6 +7,7 @@ import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/
 import { SECOND } from '../system/timing';
 import { UpdateFailure, type UpkeepStatus } from '../../protocol/upkeep';
 import { findMissingPackages } from './apt';
+import { findAppsWithData } from './dataOnNode';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** Lists the files that the last install has held back. */
@@ -65,12 +66,14 @@ export async function readRebootDueSince(): Promise<number | undefined> {
   return since;
 }
 
-export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepStatus> {
+export async function readUpkeepStatus(agent: Agent): Promise<UpkeepStatus> {
+  const { address, view, images } = agent;
   const { turn } = view.known.state;
   return {
     isRebootDue: await isRebootDue(),
     areSettingsDue: existsSync(SETTINGS_DUE),
     updateFailure: await readUpdateFailure(),
+    areUpdatesWaiting: turn?.waitingSince?.[address] !== undefined && findAppsWithData(agent, address).length > 0,
     swarmFailure: view.failure,
     isDiskFull: await images.isFull(),
     missingPackages: await findMissingPackages().catch(fallBackTo([])),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { checkReboots } from '../../../src/agent/alerts/rebootChecks';
+import { storeFindings } from '../../../src/agent/checks/warnings';
 import { updateRedis } from '../../../src/agent/cluster/redisRecord';
 import { readState, storeMover } from '../../../src/agent/cluster/records';
 import { createRecord, RECORD } from '../../../src/agent/cluster/recordStore';
@@ -105,6 +106,16 @@ describe('Weekly reboots', () => {
     assert.equal(await nextReboot(), cluster.nodes[0]);
     boot(cluster.nodes[0]);
     await assertNoReboot();
+  });
+
+  it('leave out a node on which an app keeps data, and reboot the others', async (test) => {
+    const { cluster, rebooted, nextReboot, boot, assertNoReboot } = await setUp(test);
+    const app = await cluster.release('shop');
+    await cluster.run(() => storeFindings(app, ['sqlite'], [{ kind: 'sqlite', subject: '/app/shop.db', text: '' }]));
+    cluster.nodes[1].report.containers = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 1, state: 'up' }];
+    while (rebooted.length < 2) boot(await nextReboot());
+    await assertNoReboot();
+    assert.deepEqual(rebooted, ['node-3', 'node-1']);
   });
 
   it('stop at a node that does not return, and stay stopped when it is back', async (test) => {

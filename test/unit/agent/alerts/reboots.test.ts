@@ -30,6 +30,30 @@ describe('Alerts about reboots', () => {
     }
   });
 
+  for (const what of ['an update', 'a weekly reboot'])
+    it(`report after a week that ${what} waits for the data of an app`, async () => {
+      const cluster = new Simulation();
+      const findings = [{ kind: 'sqlite', subject: '/app/shop.db', text: '' }];
+      const checks = { version: 1, findings, isPageSettled: true, dismissed: [] };
+      const releases = [{ id: 'a', version: 1, summary: '', createdAt: 0 }];
+      cluster.state.apps = [{ kind: 'app', name: 'blog', releases, configNames: [], scale: {}, restarts: {}, checks }];
+      const containers = [{ id: 'a', app: 'blog', type: 'web', number: 1, version: 1, state: 'up' as const }];
+      cluster.reports = { 2: { containers, ...(what !== 'an update' && { rebootDueSince: cluster.time }) } };
+      cluster.state.reboots = { kind: 'reboots', window: { day: 'Sunday', hour: 3, since: 0 } };
+      const waitingSince = what === 'an update' ? { [addressOf(2)]: cluster.time } : {};
+      cluster.state.turn = { kind: 'turn', purposes: [], drains: false, renewedAt: 0, waitingSince };
+      const news = () => cluster.events.filter((event) => !/data|reminder/.test(event));
+      for (const day of [6.9, 7, 16]) {
+        cluster.seconds = day * DAY;
+        await cluster.pass(2);
+        assert.deepEqual(news(), day < 7 ? [] : ['problem updatesWait blog']);
+      }
+      assert.match(cluster.received.find(({ kind }) => kind === 'updatesWait')?.text ?? '', /shop-2.*a week.*blog/);
+      cluster.state.apps = cluster.state.apps.map((app) => ({ ...app, checks: undefined }));
+      await cluster.pass(11);
+      assert.ok(news().includes('resolved updatesWait blog'));
+    });
+
   it('report a node that is late', async () => {
     const cluster = new Simulation();
     cluster.state.reboots = { kind: 'reboots', current: { address: addressOf(4), stage: 'late', since: 0 } };

@@ -32,8 +32,9 @@ export class FakeSystem<M extends Machine> {
     this.#replaceTimers();
     this.#replaceFiles();
     this.replace(process.stderr, 'write', ({ log }, text: string) => log.push(text.trim()));
-    this.replace(childProcess, 'spawn', ({ commands, program: result }, program: string, words: string[]) => {
-      commands.push([program, ...words].join(' '));
+    this.replace(childProcess, 'spawn', (machine, program: string, words: string[]) => {
+      machine.commands.push([program, ...words].join(' '));
+      const result = machine.program;
       const stdout = Readable.from([Buffer.from(result?.output ?? '')]);
       const child = { stdin: new PassThrough(), stdout, stderr: Readable.from([]) };
       const ended = Object.assign(new PassThrough(), child);

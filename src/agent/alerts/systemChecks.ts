@@ -52,4 +52,8 @@ function checkSystemAge(): Check {
   return { kind: 'oldSystem', subject: '', problem: Date.now() >= OLD_SYSTEM_AT ? problem : undefined };
 }
 
-export const checkSystem = (agent: Agent): Check[] => [checkUpdates(agent), ...checkWaitingUpdates(agent), checkSystemAge()];
+export const checkSystem = (agent: Agent): Check[] => [
+  checkUpdates(agent),
+  ...checkWaitingUpdates(agent),
+  checkSystemAge(),
+];

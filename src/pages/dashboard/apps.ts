@@ -37,7 +37,7 @@ function describeProblem({ counted, problem }: ShownTraffic): string {
 
 export class AppsSection {
   readonly #problem = element('p');
-  readonly #update = button('Update Nodes', () => send({ type: 'run', action: 'updateNodes' }));
+  readonly #update = button('Update Agents', () => send({ type: 'run', action: 'updateAgents' }));
   readonly #problemBox = element('div', { class: 'notice' }, this.#problem, this.#update);
   readonly #rows = element('tbody');
   readonly #moment = element('p');

@@ -72,7 +72,7 @@ const BUTTONS: Record<Action, string> = {
   openTerminal: 'Open SSH Terminal',
   resizeNodes: 'Resize Nodes…',
   openControlPanel: 'Open Control Panel',
-  updateNodes: 'Update Nodes',
+  updateAgents: 'Update Agents',
   exportHistory: 'Export as CSV…',
 };
 

@@ -40,7 +40,7 @@ export const ACTIONS = {
   openTerminal: 'deis.node.openTerminal',
   resizeNodes: 'deis.cluster.resizeNodes',
   openControlPanel: 'deis.node.openInControlPanel',
-  updateNodes: 'deis.cluster.updateNodes',
+  updateAgents: 'deis.cluster.repair',
   exportHistory: 'deis.dashboard.export',
 } as const;
 export type Action = keyof typeof ACTIONS;

@@ -101,7 +101,7 @@ class Dashboard extends ClusterPanel {
       .then(
         (counted): ShownTraffic => ({ counted: { ...counted, ...steps } }),
         (error: unknown): ShownTraffic =>
-          ClusterError.is(error) && error.remedy === 'updateNodes'
+          ClusterError.is(error) && error.remedy === 'updateAgents'
             ? { problem: error.message, action: error.remedy }
             : { problem: `The requests can't be read. ${messageOf(error)}` },
       );

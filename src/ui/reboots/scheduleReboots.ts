@@ -12,7 +12,6 @@ import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 const OFF = 'Turn Off Weekly Reboots';
 const USUAL_HOUR = 3;
@@ -55,7 +54,6 @@ async function askForSchedule(cluster: ClusterSnapshot): Promise<Schedule | unde
       reservedIp?.movesByItself !== true &&
       'This cluster has no address failover, so visitors whom DNS sends to a node get no answer while it reboots.',
     alerts === undefined && 'Alerts are off, so you are not told if a node does not return.',
-    ...describeDataOnNodes(cluster),
   ];
   const question = `Let ${name} reboot its nodes every ${describeWindow(window)}?`;
   return (await confirm(question, detail.filter(Boolean).join('\n\n'), 'Schedule Reboots')) ? { window } : undefined;

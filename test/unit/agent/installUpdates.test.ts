@@ -69,7 +69,7 @@ async function setUp(test: TestContext) {
     const { turn } = await readState();
     if (turn?.drains === true && turn.address !== undefined) {
       drained.add(turn.address);
-      cluster.swarm.nodes.find(turn.address).Spec['Availability'] = 'drain';
+      Object.assign(cluster.swarm.nodes.find(turn.address).Spec, { Availability: 'drain' });
       node.report = {};
     }
     const reply = Readable.from([Buffer.from(JSON.stringify({ event: 'done', result }))]);

@@ -10,7 +10,6 @@ import { recoverQuorum } from '../../../src/ui/nodes/recoverQuorum';
 import { removeNode } from '../../../src/ui/nodes/removeNode';
 import { replaceNode } from '../../../src/ui/nodes/replaceNode';
 import { resizeNodes } from '../../../src/ui/nodes/resizeNodes';
-import { scheduleReboots } from '../../../src/ui/reboots/scheduleReboots';
 import { readCall } from '../../../src/ui/target';
 import { updateNodes } from '../../../src/ui/upkeep/updateNodes';
 
@@ -22,7 +21,6 @@ const COMMANDS: Readonly<Record<string, readonly [Command, object]>> = {
   'Replace Node': [replaceNode, { node }],
   'Resize Nodes': [resizeNodes, { size: 'large' }],
   'Update Nodes': [updateNodes, {}],
-  'Schedule Reboots': [scheduleReboots, {}],
   'Run Fault Drill': [runFaultDrill, {}],
 };
 

@@ -39,7 +39,7 @@ async function listDockerfiles(folder: string): Promise<string[]> {
 }
 
 const readFolderNames = async (real: string): Promise<string[]> =>
-  (await listEntries(real)).flatMap(({ name, type }) => (type.isFile() ? [] : name));
+  (await listEntries(real)).flatMap(({ name, type }) => (type.isDirectory() ? name : []));
 
 async function listNames(
   folder: string,
@@ -176,26 +176,43 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
   }
 
   await add('', rules);
-  const names = entries.filter(({ type }) => type !== 'directory').map(({ name }) => name);
-  const bytes = await checkLimits(folder, names, ignoreName);
+  // A Dockerfile is sent under its usual name.
+  const ignored = [
+    ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
+    ...(rules.of(ignoreName).isIgnored ? [sentName] : []),
+  ];
+  return await describePacked({ folder, ignoreName, ignored }, entries);
+}
+
+/** A name without a text is left out. */
+const withTexts = (entries: readonly ArchiveEntry[], texts: ReadonlyMap<string, string | undefined>): ArchiveEntry[] =>
+  entries.flatMap((entry): ArchiveEntry[] => {
+    const text = texts.get(entry.name);
+    if (text !== undefined) return [{ ...entry, type: 'file', content: Buffer.from(text) }];
+    return texts.has(entry.name) ? [] : [entry];
+  });
+
+async function describePacked(
+  facts: { readonly folder: string; readonly ignoreName: string; readonly ignored: readonly string[] },
+  entries: readonly ArchiveEntry[],
+): Promise<PackedFolder> {
+  const { folder, ignoreName, ignored } = facts;
+  const files = new Set(entries.filter(({ type }) => type !== 'directory').map(({ name }) => name));
+  const bytes = await checkLimits(folder, [...files], ignoreName);
   if (entries.length > MAX_ENTRIES) {
     throw invalidInput(
       `The folder has more than ${MAX_ENTRIES} files and folders. List the files that the app does not need in ${ignoreName}.`,
     );
   }
-  const withDockerfile = (text: string): ArchiveEntry[] =>
-    entries.map((entry) => (entry.name === DOCKERFILE ? { ...entry, content: Buffer.from(text) } : entry));
   return {
-    files: names.length,
+    files: files.size,
     bytes,
     names: entries.map(({ name }) => name),
-    // A Dockerfile is sent under its usual name.
-    ignored: [
-      ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
-      ...(rules.of(ignoreName).isIgnored ? [sentName] : []),
-    ],
+    ignored,
+    isFolder: (name) => !files.has(name),
+    replacing: (texts) => describePacked(facts, withTexts(entries, texts)),
     findDatabases: () => findDatabases(entries),
-    open: (text) => createArchive(text === undefined ? entries : withDockerfile(text)),
+    open: (text) => createArchive(text === undefined ? entries : withTexts(entries, new Map([[DOCKERFILE, text]]))),
   };
 }
 

@@ -5,6 +5,7 @@
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
+import { describeDamage } from '../../core/parse/text';
 import type { FolderReader, GitIgnored } from '../../core/ports/programs';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { compilePattern } from './ignorePattern';
@@ -43,7 +44,7 @@ function translateSegment(segment: string): string {
 function parseGitignore(text: string, base: string): Rule[] {
   return text
     .split(/\r\n?|\n/)
-    .filter((line) => !line.startsWith('#') && line.length <= MAX_LINE)
+    .filter((line) => !line.startsWith('#') && line.length <= MAX_LINE && describeDamage(line) === undefined)
     .flatMap((line) => {
       const written = line.replace(/^!/, '').replace(/(?<!\\)\s+$/, '');
       const name = written.replace(/\/$/, '');
@@ -83,7 +84,7 @@ async function descend(folder: string, readText: FolderReader['readText']) {
     }
     prefix += `${part}/`;
   }
-  return { top, prefix, above, isTracked, readRules };
+  return { top, prefix, above, isTracked, isFolderIgnored: repository !== undefined && !isTracked, readRules };
 }
 
 export async function placeInRepository(
@@ -95,10 +96,13 @@ export async function placeInRepository(
   return isTracked && top !== homedir() ? prefix : undefined;
 }
 
-/** What git ignores on this computer alone. A global file counts only at its usual places. */
+/** What git ignores on this computer alone. The global file counts at its usual places, and where ~/.gitconfig names it. */
 async function readExcludes(top: string, readText: FolderReader['readText']): Promise<Rule[]> {
   const config = process.env['XDG_CONFIG_HOME'] ?? path.join(homedir(), '.config');
+  const settings = await readText(homedir(), '.gitconfig').catch(() => undefined);
+  const named = /^[ \t]*excludesfile[ \t]*=[ \t]*"?([^"\r\n]+)/im.exec(settings ?? '')?.[1]?.trim();
   const files = [
+    ...(named === undefined ? [] : [path.resolve(homedir(), named.replace(/^~\//, ''))]),
     path.join(config, 'git/ignore'),
     path.join(homedir(), '.gitignore_global'),
     path.join(top, '.git/info/exclude'),
@@ -115,7 +119,7 @@ export async function translateGitignore(
   withExcludes = false,
   named: readonly string[] = [],
 ): Promise<GitIgnored> {
-  const { top, prefix, above: ofRepository, readRules } = await descend(folder, readText);
+  const { top, prefix, above: ofRepository, isFolderIgnored, readRules } = await descend(folder, readText);
   const above = [...(withExcludes ? await readExcludes(top, readText) : []), ...ofRepository];
   const all = [...above];
   const reopening = new Set<Rule>();
@@ -149,7 +153,8 @@ export async function translateGitignore(
     if (ignored !== undefined && !names.includes(ignored)) names.push(ignored);
   }
   const lines = toLines(all, reopening, literal(prefix));
-  return { lines: [...lines, ...correct(entries, parseDockerignore(lines.join('\n'), '.gitignore', '/'), '')], names };
+  const corrections = correct(entries, parseDockerignore(lines.join('\n'), '.gitignore', '/'), '');
+  return { lines: [...lines, ...corrections], names, ...(isFolderIgnored && { isFolderIgnored }) };
 }
 
 /** `reopening`: the exceptions that bring a folder back. */

@@ -15,6 +15,10 @@ export const createGitClient = (findProgram: () => Promise<string>): GitClient =
   read: async (folder, signal) => await read({ program: await findProgram(), folder, signal }),
   readHistory: async (folder, released, signal) =>
     await readHistory(released, { program: await findProgram(), folder, signal }),
+  async listTracked(folder, signal) {
+    const run = { program: await findProgram(), folder, signal };
+    return (await runGitOrThrow(['ls-files', '-z', '--recurse-submodules'], run)).stdout.split('\0');
+  },
   push: async (request, signal, write) =>
     await push(request, { program: await findProgram(), folder: request.folder, signal, write }),
 });

@@ -17,6 +17,8 @@ export interface Origin {
   readonly hash?: string | undefined;
   /** A plan has written that text. */
   readonly isWritten?: boolean | undefined;
+  /** The build got no .env file that git ignores. Absent in the releases of version 0.9.0 and before. */
+  readonly isWithoutEnvFiles?: boolean | undefined;
   /** For an app in a subfolder. Absent in the releases of version 0.6.0. */
   readonly root?: RootSigns | undefined;
 }

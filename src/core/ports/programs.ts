@@ -10,6 +10,9 @@ export interface PackedFolder {
   readonly names: readonly string[];
   /** `Dockerfile` and `.dockerignore`, if they are sent although `.dockerignore` names them. */
   readonly ignored: readonly string[];
+  isFolder(name: string): boolean;
+  /** The same folder with these texts in place of its files. A name without a text is left out. */
+  replacing(texts: ReadonlyMap<string, string | undefined>): Promise<PackedFolder>;
   /** The names of the SQLite files in the archive. */
   findDatabases(): Promise<string[]>;
   /** A tar archive that begins with the Dockerfile, or with this text in its place. The files are read while it is sent. */
@@ -22,6 +25,8 @@ export interface GitIgnored {
   readonly lines: readonly string[];
   /** The excluded paths that exist, without those inside an excluded folder. */
   readonly names: readonly string[];
+  /** Its repository ignores the folder itself, so only the .gitignore files inside it have counted. */
+  readonly isFolderIgnored?: boolean;
 }
 
 export interface FolderReader {
@@ -36,7 +41,7 @@ export interface FolderReader {
   pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
   /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
   list(folder: string, name: string): Promise<string[]>;
-  /** The same without plain files. Links stay in the list, because they may lead to folders. */
+  /** The same without files and links. */
   listFolders(folder: string, name: string): Promise<string[]>;
   /** Changes a file's line ends from CRLF to LF. */
   convertLineEnds(folder: string, name: string): Promise<void>;
@@ -80,6 +85,8 @@ export interface GitClient {
   read(folder: string, signal: AbortSignal): Promise<GitState>;
   /** Looks for the commit `released`, which also counts if it was amended or rebased. Rejects if the folder has no commit. */
   readHistory(folder: string, released: string | undefined, signal: AbortSignal): Promise<History>;
+  /** The paths in the folder that git tracks. Rejects if it is in no repository. */
+  listTracked(folder: string, signal: AbortSignal): Promise<string[]>;
   /** Resolves with the exit code of `git push`. `write` receives its output. */
   push(push: GitPush, signal: AbortSignal, write: (text: string) => void): Promise<number>;
 }

@@ -2,7 +2,6 @@
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { APP_FILE } from '../../core/model/appFile';
-import { joinNames } from '../../core/model/format';
 import type { FoundApp } from '../calls/findApp';
 import { showInputBox } from '../dialogs';
 
@@ -13,14 +12,12 @@ export async function askForSecrets(
   typed: NamedValue[],
 ): Promise<GivenValues> {
   const values = new Map<string, Map<string, string>>();
-  for (const name of new Set(secrets.map((each) => each.name))) {
-    const same = secrets.filter((each) => each.name === name);
-    const apps = same.map(({ app }) => app);
-    const cause = same.some(({ canGenerate }) => canGenerate)
+  for (const { app, name, canGenerate } of secrets) {
+    const cause = canGenerate
       ? 'The app may have data already, which needs the earlier value.'
       : `${APP_FILE} asks for it.`;
     const text = await showInputBox({
-      title: `${name} for ${joinNames(apps, Infinity)} on ${cluster.name}`,
+      title: `${name} for ${app} on ${cluster.name}`,
       prompt: `${cause} The value goes to the app, and not into the chat. Without it, nothing is deployed.`,
       password: true,
       ignoreFocusOut: true,
@@ -29,7 +26,7 @@ export async function askForSecrets(
     });
     if (text === undefined || text === '') break;
     typed.push([name, text]);
-    for (const app of apps) values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));
+    values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));
   }
   return values;
 }

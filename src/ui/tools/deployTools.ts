@@ -10,6 +10,7 @@ import { isInside } from '../localFiles';
 import {
   asData,
   clustersOf,
+  describeWithheld,
   findApp,
   findCluster,
   findLosses,
@@ -43,19 +44,23 @@ async function findFolder({ args }: ToolCall): Promise<string> {
   throw invalidInput(`"folder" must be an open folder, or one inside it. Open folders: ${joinNames(open) || 'none'}.`);
 }
 
-/** A plan has no value of a file that can't be read, and reports a folder that can't be. */
-const readOwnValues = ({ core }: ToolCall, folder: string): Promise<readonly NamedValue[]> =>
+const UNREAD = 'a .env file of the folder could not be read, or the folder has too many subfolders to search';
+
+/** The values of the folder's .env files. Undefined: some could not be read, so no output can be cleared of them. */
+const readOwnValues = ({ core }: ToolCall, folder: string): Promise<readonly NamedValue[] | undefined> =>
   core.deploys.readEnvValues(folder).then(
-    ({ values }) => values,
-    () => [],
+    ({ values, isComplete }) => (isComplete ? values : undefined),
+    () => undefined,
   );
 
 const refusePlan =
-  (values: readonly NamedValue[]) =>
+  (values: readonly NamedValue[] | undefined) =>
   (error: unknown): never => {
     if (isCancelled(error)) throw error;
     throw invalidInput(
-      `No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), values))}`,
+      values === undefined
+        ? `No plan can be made. ${describeWithheld(UNREAD)}`
+        : `No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), values))}`,
     );
   };
 
@@ -90,6 +95,7 @@ export const plan: Tool = (call) =>
       const where = { folder, cluster: cluster?.id, app: args.value('app'), subfolders: args.value('subfolders') };
       const found = await readFolderPlan(services, where).catch(refusePlan(own));
       const { app } = found.plan;
+      if (own === undefined) throw invalidInput(`Nothing was changed. ${describeWithheld(UNREAD)}`);
       const known = cluster === undefined ? [] : await readApps({ core, cluster, app }, appsOf(found.plan), signal);
       const next =
         cluster === undefined ? NO_CLUSTER : (findObstacle(found.plan, mayAsk) ?? 'Call deis_deploy to carry it out.');
@@ -117,9 +123,10 @@ export const deploy: Tool = async (call) => {
     app: found.app,
     subfolders: call.args.value('subfolders'),
   };
+  const own = await readOwnValues(call, where.folder);
   // The values that the user types are added.
-  const hidden = [...(await readOwnValues(call, where.folder))];
-  const made = (await call.command('deis.planDeploy', where).catch(refusePlan(hidden))) as Plan;
+  const hidden = [...(own ?? [])];
+  const made = (await call.command('deis.planDeploy', where).catch(refusePlan(own))) as Plan;
   const obstacle = findObstacle(made, call.mayAsk);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
@@ -152,6 +159,11 @@ export const deploy: Tool = async (call) => {
       lines: [`Folder: ${where.folder}`, ...steps, ...('file' in made ? made.warnings : []), ...shortened(dropped)],
       losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
     },
-    run: () => hidingValues(found, call.signal, start, { given: hidden, apps: appsOf(made) }),
+    run: () =>
+      hidingValues(found, call.signal, start, {
+        given: hidden,
+        apps: appsOf(made),
+        unread: own === undefined ? UNREAD : undefined,
+      }),
   };
 };

@@ -162,16 +162,27 @@ function describeFailure(error: unknown): Outcome {
   };
 }
 
+export const describeWithheld = (cause: string): string =>
+  `All output is withheld, because ${cause}, so its secrets can't be hidden. Ask the user to correct that, or to run Deploy This Folder.`;
+
+interface Concerned {
+  /** Values that a failed change would not store. The work may add to them. */
+  readonly given?: readonly NamedValue[];
+  /** Further apps. */
+  readonly apps?: readonly string[];
+  /** Why some values to hide are unknown. */
+  readonly unread?: string | undefined;
+}
+
 /**
  * Runs `work`, and hides the app's values in its output or its error. They are read before and afterwards, because the work may add and
- * remove some. `given` are values that a failed change would not store, to which the work may add. `apps` are further apps that it
- * concerns.
+ * remove some.
  */
 export async function hidingValues(
   found: FoundApp,
   signal: AbortSignal,
   work: () => Promise<Outcome>,
-  { given = [], apps = [] }: { readonly given?: readonly NamedValue[]; readonly apps?: readonly string[] } = {},
+  { given = [], apps = [], unread }: Concerned = {},
 ): Promise<string> {
   const read = () => readApps(found, apps, signal);
   const before = await read();
@@ -184,6 +195,7 @@ export async function hidingValues(
   );
   const text = await read().then(
     (after) => {
+      if (unread !== undefined) return `${isFailed ? 'It failed.' : said} ${describeWithheld(unread)}`;
       const { hide, versions } = hidingOf([...before, ...after], given);
       const next = advice === undefined ? '' : ` ${hide(advice)} Ask the user for what no tool can do.`;
       return said + next + asData(hide(output?.(versions, hide) ?? ''));

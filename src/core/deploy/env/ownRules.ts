@@ -4,10 +4,17 @@ import { showsSecret } from '../../hiding/showsSecret';
 import { isPublicName } from '../../model/buildValues';
 import { joinNames } from '../../model/format';
 import { ENV_FILES } from '../source/publicValues';
+import { hostIn, isLocal } from './hosts';
 
 /** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */
 export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
   showsSecret([name, text]) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
+
+/** A list of hosts or origins can have these anywhere. */
+const ON_THIS_COMPUTER = /\blocalhost\b|\b127\.0\.0\.1\b|\bhost\.docker\.internal\b/;
+
+export const pointsToThisComputer = (name: string, text: string): boolean =>
+  ON_THIS_COMPUTER.test(text) || isLocal(hostIn(name, text));
 
 const MODE = /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i;
 const DEBUG = /(?:^|(?<!(?:^|_)(?:NO|DISABLE))_)DEBUG(?:_MODE|_ENABLED)?$/i;

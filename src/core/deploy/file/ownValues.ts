@@ -6,8 +6,7 @@ import { REDIS_VARIABLE } from '../../model/redis';
 import type { FolderReader } from '../../ports/programs';
 import { openImage } from '../dockerfile/inImage';
 import { withStage } from '../dockerfile/stages';
-import { hostIn, isLocal } from '../env/hosts';
-import { isDebugSwitch, distinctChoices, isOnlyExample, isReadWith } from '../env/ownRules';
+import { isDebugSwitch, distinctChoices, isOnlyExample, isReadWith, pointsToThisComputer } from '../env/ownRules';
 import { EXAMPLE_FILE, readValues } from '../env/readValues';
 import { readDockerfile } from '../source/origin';
 import { ENV_FILES } from '../source/publicValues';
@@ -39,9 +38,6 @@ interface Receiver {
   readonly secrets: readonly { readonly name: string; readonly wasRemoved?: boolean }[];
   readonly draft: { readonly dockerfile: string } | undefined;
 }
-
-/** A list of hosts or origins can have these anywhere. */
-const ON_THIS_COMPUTER = /\blocalhost\b|\b127\.0\.0\.1\b|\bhost\.docker\.internal\b/;
 
 /** What the file says comes first. Only a new app that is built from the folder gets the names that the file does not have. */
 function isFree({ declared: app, live }: Receiver, name: string): boolean {
@@ -86,8 +82,7 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
   return values;
 }
 
-const isUsable = ({ name, value }: OwnValue): boolean =>
-  value !== '' && !ON_THIS_COMPUTER.test(value) && !isLocal(hostIn(name, value));
+const isUsable = ({ name, value }: OwnValue): boolean => value !== '' && !pointsToThisComputer(name, value);
 
 export async function offerOwnValues(
   folders: FolderReader,

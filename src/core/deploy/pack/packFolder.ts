@@ -12,14 +12,15 @@ import { findIgnoredRequests } from '../guess/facts/ignoredRequests';
 import { refuseWithoutSiblings } from '../guess/facts/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicValues';
 import { findUnfetchedFiles } from '../source/unfetchedFiles';
-import { APP_LIMITS } from '../../model/appRules';
+import { APP_LIMITS, refuse } from '../../model/appRules';
 import { messageOf } from '../../model/errors';
 import { USE_POSTGRES } from '../../model/folders';
 import { joinNames } from '../../model/format';
-import type { FolderReader, PackedFolder } from '../../ports/programs';
+import type { FolderReader, GitClient } from '../../ports/programs';
+import { findLostPassword } from './generatedSite';
+import { withoutIgnoredFiles, type WithoutIgnored } from './ignoredFiles';
 
-export interface PreparedFolder {
-  readonly packed: PackedFolder;
+export interface PreparedFolder extends WithoutIgnored {
   readonly port: number | undefined;
   readonly instructions: readonly Instruction[];
   readonly publicValues: Readonly<Record<string, string>>;
@@ -38,6 +39,8 @@ interface Folder {
   readonly dockerfile: string;
   /** Where the Dockerfile is, such as `apps/web/`. Absent: at the top. */
   readonly place?: string | undefined;
+  /** Absent: the folder is a commit, so it has no file that git ignores. */
+  readonly git?: GitClient;
 }
 
 /** As in Dokku, .dockerignore does not hide the file. In a monorepo, each app.json belongs to the Dockerfile beside it. */
@@ -78,7 +81,7 @@ async function hashSharedSchema(folders: FolderReader, root: string, place: stri
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
 export async function packFolder(
   folders: FolderReader,
-  { folder, dockerfile, place = '' }: Folder,
+  { folder, dockerfile, place = '', git }: Folder,
   signal: AbortSignal,
   warn: (text: string) => void,
 ): Promise<PreparedFolder> {
@@ -86,7 +89,14 @@ export async function packFolder(
   const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   await refuseWithoutSiblings(folders, folder, instructions);
-  const packed = await folders.pack(folder, signal);
+  const whole = await folders.pack(folder, signal);
+  const { packed, envFiles, notes } =
+    git === undefined
+      ? { packed: whole, envFiles: [], notes: [] }
+      : await withoutIgnoredFiles({ folders, git }, folder, { packed: whole, instructions }, signal);
+  const project = await openProject(folders, folder);
+  const files = packed.names.filter((name) => !packed.isFolder(name));
+  refuse(await findLostPassword((file) => project.read(file), instructions, files));
   if (
     !packed.names.includes('Procfile') &&
     (await folders.readText(folder, `${place}Procfile`).catch(() => '')) !== undefined
@@ -112,7 +122,6 @@ export async function packFolder(
     publicFiles = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
-  const project = await openProject(folders, folder);
   const code = await readCode(project, ownNames, false);
   const ask = recognize(code, dockerfile);
   const store = findStore(code, ask);
@@ -126,6 +135,8 @@ export async function packFolder(
   // The built image does not distinguish its own EXPOSE from that of its base image.
   return {
     packed,
+    envFiles,
+    notes,
     instructions,
     publicValues: joinPublicFiles(publicFiles),
     publicFiles,

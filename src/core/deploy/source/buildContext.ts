@@ -29,8 +29,8 @@ export async function fromContext(folders: FolderReader, source: DeploySource): 
   return { ...rest, folder: context, dockerfile };
 }
 
-/** The paths that an instruction takes from the context. */
-function sourcesOf(instruction: Instruction): string[] {
+/** The paths that an instruction takes from the context. Without `expand`, those with a variable are left out. */
+export function sourcesOf(instruction: Instruction, expand?: (word: string) => string): string[] {
   const { name, rest, flags } = instruction;
   const isCopy = ['COPY', 'ADD'].includes(name) && flagValue(instruction, 'from') === undefined;
   const mounted = flags
@@ -38,7 +38,8 @@ function sourcesOf(instruction: Instruction): string[] {
     .filter((mount) => (mount?.get('type') ?? 'bind') === 'bind' && mount?.has('from') === false)
     .flatMap((mount) => mount?.get('source') ?? mount?.get('src') ?? []);
   const copied = isCopy ? (listOf(rest) ?? wordsOf(rest).map(unquoted)).slice(0, -1) : [];
-  return [...mounted, ...copied].filter((source) => !/^<<|^git@|:\/\/|\$/.test(source));
+  const paths = [...mounted, ...copied].filter((source) => !/^<<|^git@|:\/\//.test(source));
+  return expand === undefined ? paths.filter((source) => !source.includes('$')) : paths.map(expand);
 }
 
 /** If a name has wildcards, only its start and its end are compared. As in Docker, `..` does not leave the folder. */

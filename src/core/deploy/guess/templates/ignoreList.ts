@@ -6,11 +6,11 @@ import { lines } from './text';
 /** `.git` is never sent, but `docker build` would take it. */
 const IGNORED = ['.env*', '**/.env*', '**/*.env', '.git', '**/.git', 'node_modules', '**/node_modules'];
 /** The Dockerfile relies on these files, also where git ignores them. */
-const NEEDED =
+export const NEEDED =
   /^(?:Procfile|Pipfile|package\.json|package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|bun\.lockb|(?:bun|yarn|uv|poetry|Pipfile)\.lock|requirements\.txt|pyproject\.toml|go\.(?:mod|sum))$/;
 /** A line for files at every depth, by a name with an extension. */
 const FOR_FILES = /^\*\*\/[^/]+\.[^/]+$/;
-const BUILT_FILES =
+export const BUILT_FILES =
   /\.(?:\*|html|css|[cm]?js|json|map|wasm|xml|txt|svg|png|jpe?g|gif|webp|avif|ico|pdf|woff2?|ttf|mp[34]|webm)$/;
 
 const holds = (name: string, entry: string): boolean => `${path.posix.normalize(entry)}/`.startsWith(`${name}/`);

@@ -81,6 +81,8 @@ describe('A build on a node', () => {
       bytes: 1,
       names: [],
       ignored: [],
+      isFolder: () => false,
+      replacing: () => assert.fail('Nothing is replaced.'),
       findDatabases: () => Promise.resolve([]),
       open: () => Readable.from(['x']),
     };

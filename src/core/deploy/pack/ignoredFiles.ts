@@ -1,0 +1,102 @@
+/** What git ignores stays on this computer if it would leak: an .env file in any build, and every file of a generated static site. */
+import path from 'node:path';
+import { isPublicName } from '../../model/buildValues';
+import { joinNames } from '../../model/format';
+import { parseEnvFile } from '../../parse/envFile';
+import type { DeployTools, PackedFolder } from '../../ports/programs';
+import { findUses, namesOf } from '../dockerfile/buildValues';
+import type { Instruction } from '../dockerfile/parse';
+import { readStages } from '../dockerfile/stages';
+import { isEnvFile } from '../env/envFileNames';
+import { sourcesOf } from '../source/buildContext';
+import { BUILT_FILES, NEEDED } from '../guess/templates/ignoreList';
+import { findGeneratedSite } from './generatedSite';
+
+export interface WithoutIgnored {
+  readonly packed: PackedFolder;
+  /** The .env files that the build does not get. */
+  readonly envFiles: readonly string[];
+  /** For the build's output. */
+  readonly notes: readonly string[];
+}
+
+/** `a/b/c`, `a/b` and `a`. */
+const withParents = (name: string): string[] =>
+  name.split('/').map((_, end, parts) => parts.slice(0, end + 1).join('/'));
+
+/** Whether a COPY names the path. A wildcard or a variable names only .env files, as in `.env*` or `.env.$STAGE`. */
+function namedBy(instructions: readonly Instruction[]): (name: string) => boolean {
+  const sources = readStages(instructions)
+    .flatMap((stage) => stage.instructions.flatMap((step) => sourcesOf(step, (word) => stage.expand(word))))
+    .map((source) => path.posix.resolve('/', source).slice(1));
+  const patterns = sources
+    .filter((source) => /\.en[v[][^/]*$/.test(source))
+    .map((source) => source.replaceAll(/\[(.)\]/g, '$1').split(/(?:[*?]|\$\{[^}]*\}|\$\w+)+/))
+    .map((parts) => new RegExp(`^${parts.map((part) => part.replaceAll(/\W/g, '\\$&')).join('[^/]*')}$`));
+  return (name) => sources.includes(name) || patterns.some((pattern) => pattern.test(name));
+}
+
+/**
+ * A build that has no ARG for the public values of a file reads them from the file itself. So it gets a file with only their lines, and
+ * with those that they refer to. Undefined: it needs none.
+ */
+function publicLinesOf(text: string, instructions: readonly Instruction[]): string | undefined {
+  const parsed = parseEnvFile(text, { skipsBareNames: true });
+  if ('problem' in parsed || !instructions.some(({ name }) => name === 'RUN')) return undefined;
+  const kept = new Set([...parsed.values.keys()].filter(isPublicName));
+  for (const name of kept)
+    for (const [, other = ''] of (parsed.values.get(name) ?? '').matchAll(/\$\{?(\w+)/g))
+      if (parsed.values.has(other)) kept.add(other);
+  if (namesOf(findUses(instructions, [...kept].filter(isPublicName))).length === kept.size) return undefined;
+  return parsed.lines.flatMap(({ name, written }) => (kept.has(name) ? `${name}=${written}\n` : [])).join('');
+}
+
+export async function withoutIgnoredFiles(
+  { folders, git }: DeployTools,
+  folder: string,
+  { packed, instructions }: { readonly packed: PackedFolder; readonly instructions: readonly Instruction[] },
+  signal: AbortSignal,
+): Promise<WithoutIgnored> {
+  const site = findGeneratedSite(instructions);
+  const isNamed = namedBy(instructions);
+  const candidates = packed.names.filter((name) => isEnvFile(name) && !packed.isFolder(name) && !isNamed(name));
+  if (site === undefined && candidates.length === 0) return { packed, envFiles: [], notes: [] };
+
+  // A name at the top tells whether git ignores a file wherever it is, or only with the folder of a build.
+  const served = site?.root === undefined ? [] : packed.names.filter((name) => name.startsWith(site.root ?? ''));
+  const unbuilt = served.filter((name) => !packed.isFolder(name) && !BUILT_FILES.test(name));
+  const named = [...candidates, ...new Set(unbuilt.map((name) => path.posix.basename(name)))];
+  const found = await folders.translateGitignore(folder, { withExcludes: true, named });
+  const ignored = new Set(found.names);
+  // Without git, or in a folder that is not trusted, the .gitignore files alone decide.
+  const tracked = new Set((await git.listTracked(folder, signal).catch(() => [])).flatMap(withParents));
+  const isIgnored = (name: string): boolean =>
+    !tracked.has(name) && withParents(name).some((each) => ignored.has(each));
+  const envFiles = candidates.filter(
+    (name) => isIgnored(name) || (found.isFolderIgnored === true && !tracked.has(name)),
+  );
+
+  const isBuilt = site?.root !== undefined && isIgnored(`${site.root}index.html`);
+  const isKept = (name: string): boolean =>
+    /^(?:Dockerfile)?(?:\.dockerignore)?$/.test(name) ||
+    NEEDED.test(name) ||
+    (isBuilt && name.startsWith(site.root ?? '')
+      ? packed.isFolder(name) || BUILT_FILES.test(name) || !ignored.has(path.posix.basename(name))
+      : withParents(name).some((each) => isNamed(each) && isIgnored(each)));
+  const unpublished = site === undefined ? [] : packed.names.filter((name) => isIgnored(name) && !isKept(name));
+
+  const contents = new Map<string, string | undefined>(unpublished.map((name) => [name, undefined]));
+  for (const file of envFiles)
+    contents.set(file, publicLinesOf((await folders.readText(folder, file).catch(() => '')) ?? '', instructions));
+  const others = unpublished.filter((name) => !envFiles.includes(name) && !contents.has(path.posix.dirname(name)));
+  return {
+    packed: contents.size === 0 ? packed : await packed.replacing(contents),
+    envFiles,
+    notes: [
+      envFiles.length > 0 &&
+        `Git ignores ${joinNames(envFiles)}, so the build gets only the public values, such as VITE_*. Set the others with Set App Configuration. To send a whole file, name it in a COPY.`,
+      others.length > 0 &&
+        `Git ignores ${joinNames(others)}, so the site is built without that. To publish a file, commit it or name it in a COPY.`,
+    ].filter((note) => note !== false),
+  };
+}

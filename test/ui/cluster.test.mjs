@@ -5,6 +5,7 @@ import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 import { runSampleApp } from './steps/apps.mjs';
 import { simulateFailures } from './steps/failures.mjs';
+import { showNodeMenu } from './steps/nodeMenu.mjs';
 import { usePlatform } from './steps/platform.mjs';
 import { showQuorum } from './steps/quorum.mjs';
 import { repairCluster } from './steps/repair.mjs';
@@ -12,6 +13,7 @@ import { readTree } from './steps/tree.mjs';
 import { runInWindow } from './windowSteps.mjs';
 
 const STEPS = {
+  nodeMenu: { title: 'A droplet shows its units, and its menu has Power off node', run: showNodeMenu },
   tree: { title: 'The tree', run: readTree },
   platform: { title: "The platform's users, and a failed build", run: usePlatform },
   quorum: { title: 'Show Quorum', run: showQuorum },

@@ -44,10 +44,10 @@ export function shipPicture(name, input) {
   fs.writeFileSync(path.join(ROOT, `media/screenshots/${name}-dark.png`), small);
 }
 
-/** Renews a picture of the manual with the window, or the part of it in `size`. The window must have the dark theme. */
-export async function shipWindow(page, name, size) {
+/** Renews a picture of the manual with the window, or the part of it in `size`. The window must have the dark theme. The mouse points at `hovered`. */
+export async function shipWindow(page, name, size, hovered) {
   if (!keepsPictures) return;
-  await page.mouse.move(0, 0);
+  await (hovered?.hover() ?? page.mouse.move(0, 0));
   const clip = { x: 0, y: 0, ...page.viewportSize(), ...size };
   shipPicture(name, await page.screenshot({ animations: 'disabled', clip }));
 }

@@ -147,6 +147,7 @@ export const commands: Readonly<Record<string, Command>> = {
 };
 
 export { offerToRepeat } from './ui/deploy/deploy';
+export { reopenPorts } from './ui/apps/open';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
 export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {

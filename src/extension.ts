@@ -2,6 +2,7 @@ import './providers/descriptors';
 import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
 import { createServices } from './services';
+import { keptPorts } from './ui/apps/keptPorts';
 import { showDeployTo } from './ui/apps/lastDeploys';
 import { takeInterruptedDeploys } from './ui/deploy/unfinishedDeploys';
 import type { Services } from './ui/calls/services';
@@ -54,6 +55,7 @@ function start(context: vscode.ExtensionContext): Api {
   );
   showDeployTo(services);
   reportInterruptedDeploys(services);
+  reopenAppPorts(services);
   // Not awaited: reading the journals must not delay the activation.
   void statusBar.remind().catch((error: unknown) => log.error('Could not read the clusters', error));
   void openGuideOnce(services).catch((error: unknown) => log.error('Could not open the guide', error));
@@ -76,6 +78,13 @@ function reportInterruptedDeploys(services: Services): void {
       .then(({ offerToRepeat }) => offerToRepeat(services, deploy))
       .catch((error: unknown) => services.log.error('Could not report an interrupted deploy', error));
   }
+}
+
+function reopenAppPorts(services: Services): void {
+  if (keptPorts(services.context).length === 0) return;
+  import('./commands.js')
+    .then(({ reopenPorts }) => reopenPorts(services))
+    .catch((error: unknown) => services.log.error('Could not open the ports of the apps again', error));
 }
 
 /** Registers every command in package.json. Their code is loaded when the first one runs. */

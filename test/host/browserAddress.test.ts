@@ -8,6 +8,11 @@ import { findBrowserAddress, type Surroundings } from '../../src/ui/apps/browser
 describe('The address for the browser', () => {
   const router = createServer((request, reply) => reply.end(`http://${request.headers.host ?? ''}/`));
   const subscriptions: vscode.Disposable[] = [];
+  const stored = new Map<string, unknown>();
+  const workspaceState = {
+    get: (key: string) => stored.get(key),
+    update: (key: string, value: unknown) => Promise.resolve(void stored.set(key, value)),
+  } as unknown as vscode.Memento;
   let app: string;
   before(async () => {
     await once(router.listen(0, '127.0.0.1'), 'listening');
@@ -19,7 +24,7 @@ describe('The address for the browser', () => {
   const find = (around: Partial<Surroundings>, address = app) =>
     findBrowserAddress(
       address,
-      { subscriptions },
+      { subscriptions, workspaceState },
       { env: vscode.env, platform: 'linux', hasAddress: () => Promise.resolve(false), ...around },
     );
   const remote = (remoteName: string, uiKind = vscode.UIKind.Desktop) => ({
@@ -43,6 +48,8 @@ describe('The address for the browser', () => {
       assert.match(address, /^http:\/\/localhost:\d+\/$/);
       assert.equal(await (await fetch(address.replace('localhost', '127.0.0.1'))).text(), app);
       assert.equal(await find(around), address);
+      subscriptions.splice(0).forEach((one) => void one.dispose());
+      assert.equal(await find(around), address, 'the next window has the same port');
     });
   }
 });

@@ -1,9 +1,8 @@
 import { lookup } from 'node:dns/promises';
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { createHostRelay } from './hostRelay';
+import { keepPort, listenAsBefore, type PortContext } from './keptPorts';
 
 const LOOKUP_MS = 3_000;
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]'];
@@ -11,16 +10,16 @@ const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]'];
 export const hasAddress = (host: string): Promise<boolean> =>
   Promise.race([lookup(host).then(Boolean, () => false), sleep(LOOKUP_MS, false, { ref: false })]);
 
-type Context = Pick<vscode.ExtensionContext, 'subscriptions'>;
-
 export interface Surroundings {
   readonly env: Pick<typeof vscode.env, 'remoteName' | 'uiKind' | 'asExternalUri'>;
   readonly platform: NodeJS.Platform;
   readonly hasAddress: typeof hasAddress;
 }
 
-/** The addresses of this window's relays, by the app's origin. */
-const relays = new Map<string, Promise<string>>();
+const HERE: Surroundings = { env: vscode.env, platform: process.platform, hasAddress };
+
+/** The ports of this window's relays, by the app's origin. */
+const relays = new Map<string, Promise<number>>();
 
 /**
  * The address to give to `openExternal`. Safari before macOS 26 does not resolve APP.localhost, and a remote window forwards only
@@ -28,16 +27,23 @@ const relays = new Map<string, Promise<string>>();
  */
 export async function findBrowserAddress(
   address: string,
-  context: Context,
-  around: Surroundings = { env: vscode.env, platform: process.platform, hasAddress },
+  context: PortContext,
+  around = HERE,
 ): Promise<string> {
   const app = new URL(address);
   const canBeRelayed = app.protocol === 'http:' && app.hostname.endsWith('.localhost');
   if (!canBeRelayed || !(await needsRelay(app, around))) return address;
+  const port = await findRelay(app, context, around);
+  await keepPort({ kind: 'relay', to: app.origin }, port, context);
+  return `http://localhost:${port}${app.pathname}`;
+}
+
+/** Resolves with the port of the app's relay, which it opens if necessary. */
+export function findRelay(app: URL, context: PortContext, around = HERE): Promise<number> {
   const relay = relays.get(app.origin) ?? openRelay(app, context, around);
   relays.set(app.origin, relay);
   relay.catch(() => relays.delete(app.origin));
-  return (await relay) + app.pathname;
+  return relay;
 }
 
 async function needsRelay(app: URL, around: Surroundings): Promise<boolean> {
@@ -53,17 +59,16 @@ async function needsRelay(app: URL, around: Surroundings): Promise<boolean> {
 const forward = async (address: string, { env }: Surroundings): Promise<URL> =>
   new URL((await env.asExternalUri(vscode.Uri.parse(address))).toString(true));
 
-async function openRelay(app: URL, { subscriptions }: Context, around: Surroundings): Promise<string> {
+async function openRelay(app: URL, context: PortContext, around: Surroundings): Promise<number> {
   const names = [...LOOPBACK_NAMES];
   const server = createHostRelay(app, (name) => names.includes(name));
-  subscriptions.push(
+  context.subscriptions.push(
     new vscode.Disposable(() => {
       relays.delete(app.origin);
       server.close().closeAllConnections();
     }),
   );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = `http://localhost:${(server.address() as AddressInfo).port}`; // It listens on TCP.
-  names.push((await forward(address, around)).hostname);
-  return address;
+  const port = await listenAsBefore(server, { kind: 'relay', to: app.origin }, context);
+  names.push((await forward(`http://localhost:${port}`, around)).hostname);
+  return port;
 }

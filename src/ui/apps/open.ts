@@ -1,4 +1,4 @@
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
@@ -7,13 +7,13 @@ import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isOnComputer, isPublic } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
-import type { Log } from '../../core/ports/host';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
-import { findBrowserAddress, hasAddress } from './browserAddress';
+import { findBrowserAddress, findRelay, hasAddress } from './browserAddress';
+import { keepPort, keptPorts, listenAsBefore, type Forwarding } from './keptPorts';
 import type { FoundApp } from '../calls/findApp';
 
 const CONNECT_MS = 5_000;
@@ -61,20 +61,24 @@ async function offerOpenPorts(message: string, clusterId: string): Promise<void>
  * to a stranger's computer. Undefined: the firewall is closed.
  */
 async function findUrl(
-  { log, context }: Services,
+  services: Services,
   { core, cluster, app }: FoundApp,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const throughThisComputer = async (isPrivate: boolean): Promise<string> =>
-    `http://${localHost(app)}:${await openLocalRouter({ operator: core, clusterId: cluster.id, isPrivate, log, context })}/`;
-  if (await core.apps.addresses.isPrivate(cluster.id, app, signal)) return await throughThisComputer(true);
+  const throughThisComputer = async (kind: Forwarding['kind']): Promise<string> => {
+    const forwarding = { kind, to: cluster.id };
+    const port = await openLocalRouter(services, forwarding);
+    await keepPort(forwarding, port, services.context);
+    return `http://${localHost(app)}:${port}/`;
+  };
+  if (await core.apps.addresses.isPrivate(cluster.id, app, signal)) return await throughThisComputer('private');
   const local = await core.apps.addresses.findLocal(cluster.id, app, signal);
   if (local !== undefined) return `${local}/`;
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
   const host = cluster.domain === undefined || !isPublic(cluster) ? undefined : `${app}.${cluster.domain}`;
   if (host !== undefined && (await hasAddress(host)))
     return `${await core.apps.addresses.findPublic(cluster.id, app, host, signal)}/`;
-  return await throughThisComputer(false);
+  return await throughThisComputer('public');
 }
 
 const isClosed = ({ exposure }: ClusterSnapshot): boolean => exposure?.publicPorts?.includes(HTTP_PORT) === false;
@@ -92,51 +96,45 @@ async function isReachable({ apps }: Operator, clusterId: string, signal: AbortS
 }
 
 /** The forwarding ports of this window. A cluster has one for its public apps, and one for its private apps. */
-const servers = new Map<string, Promise<Server>>();
-
-interface Options {
-  readonly operator: Pick<Operator, 'apps'>;
-  readonly clusterId: string;
-  /** Goes through SSH, because the routers' public port does not know a private app. */
-  readonly isPrivate: boolean;
-  readonly log: Log;
-  readonly context: Pick<vscode.ExtensionContext, 'subscriptions'>;
-}
+const ports = new Map<string, Promise<number>>();
 
 /** Opens a port on loopback that forwards each connection to a running router. Resolves with the port. */
-async function openLocalRouter(options: Options): Promise<number> {
-  const { clusterId, isPrivate, context } = options;
-  const key = `${clusterId} ${isPrivate}`;
-  let server = servers.get(key);
-  if (server === undefined) {
-    server = listen(options);
-    servers.set(key, server);
-    server.catch(() => servers.delete(key));
-    context.subscriptions.push(new vscode.Disposable(() => void servers.get(key)?.then((open) => open.close())));
+function openLocalRouter(services: Services, forwarding: Forwarding): Promise<number> {
+  const key = `${forwarding.to} ${forwarding.kind}`;
+  let port = ports.get(key);
+  if (port === undefined) {
+    const server = createServer({ allowHalfOpen: true }, (socket) => void forward(services, forwarding, socket));
+    services.context.subscriptions.push(new vscode.Disposable(() => void server.close()));
+    port = listenAsBefore(server, forwarding, services.context);
+    ports.set(key, port);
+    port.catch(() => ports.delete(key));
   }
-  return ((await server).address() as AddressInfo).port; // Listens on TCP.
+  return port;
 }
 
-function listen({ operator, clusterId, isPrivate, log }: Options): Promise<Server> {
-  const forward = async (socket: Socket): Promise<void> => {
-    const ended = new AbortController();
-    socket.on('close', () => ended.abort()).on('error', () => socket.destroy());
-    try {
-      if (isPrivate) {
-        await operator.apps.addresses.tunnelToRouter(clusterId, socket, ended.signal);
-        socket.destroySoon();
-        return;
-      }
-      const router = await operator.apps.addresses.connectToRouter(clusterId, ended.signal);
-      await Promise.all([pipeline(socket, router), pipeline(router, socket)]);
-    } catch (error) {
-      log.debug(`A connection to the routers of ${clusterId} ended: ${String(error)}`);
-      socket.destroy();
+async function forward({ operator, log }: Services, { kind, to: clusterId }: Forwarding, socket: Socket): Promise<void> {
+  const ended = new AbortController();
+  socket.on('close', () => ended.abort()).on('error', () => socket.destroy());
+  try {
+    const { addresses } = (await operator.get()).apps;
+    // It goes through SSH, because the routers' public port does not know a private app.
+    if (kind === 'private') {
+      await addresses.tunnelToRouter(clusterId, socket, ended.signal);
+      socket.destroySoon();
+      return;
     }
-  };
-  return new Promise((resolve, reject) => {
-    const server = createServer({ allowHalfOpen: true }, (socket) => void forward(socket));
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => resolve(server));
-  });
+    const router = await addresses.connectToRouter(clusterId, ended.signal);
+    await Promise.all([pipeline(socket, router), pipeline(router, socket)]);
+  } catch (error) {
+    log.debug(`A connection to the routers of ${clusterId} ended: ${String(error)}`);
+    socket.destroy();
+  }
+}
+
+/** Opens the ports of the previous window again. The way to private apps opens only when the user asks for one. */
+export async function reopenPorts(services: Services): Promise<void> {
+  for (const kept of keptPorts(services.context)) {
+    if (kept.kind === 'public') await openLocalRouter(services, kept);
+    if (kept.kind === 'relay') await findRelay(new URL(kept.to), services.context);
+  }
 }

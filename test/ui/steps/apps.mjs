@@ -22,6 +22,7 @@ export async function runSampleApp(t, { page }) {
   const row = (label) => ui.treeRow(page, VIEW, label);
   const rowSays = (label, pattern, timeout) => ui.rowSays(page, VIEW, label, pattern, timeout);
   ui.watchExternal(page.context()); // Closes the tab that Open in Browser opens.
+  let port;
 
   await t.test('Deploy App puts the sample app on the cluster', async () => {
     await ui.runCommand(page, 'Deis: Deploy App…');
@@ -35,7 +36,7 @@ export async function runSampleApp(t, { page }) {
   });
 
   await t.test('Open in Browser shows the page of the app, with its release and node', async () => {
-    const port = /http:\/\/hello\.localhost:(\d+)\//.exec(await ui.answerDialog(page, 'Open'))?.[1];
+    port = /http:\/\/hello\.localhost:(\d+)\//.exec(await ui.answerDialog(page, 'Open'))?.[1];
     // The browser of the tests knows no names, so it gets the page's text.
     const html = await request(port, 'hello.localhost');
     const browser = await page
@@ -91,6 +92,10 @@ export async function runSampleApp(t, { page }) {
     await setSpeed(/60 times faster/);
     await ui.notification(page, /hello v\d is running at/);
     await row('hello').filter({ hasNotText: 'building' }).waitFor();
+  });
+
+  await t.test("the app's address from before the reload still works", async () => {
+    assert.match(await request(port, 'hello.localhost'), /hello/);
   });
 }
 

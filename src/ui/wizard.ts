@@ -18,7 +18,7 @@ export type Choice<T> = vscode.QuickPickItem & { readonly value: T };
 export interface PickOptions<T> extends StepInfo {
   readonly placeholder: string;
   readonly items: readonly (Choice<T> | vscode.QuickPickItem)[];
-  /** Says which item is preselected. */
+  /** Says which item is preselected. If none is, the first has the focus. */
   readonly active?: (value: T) => boolean;
   /** Gets the text in the filter when the user accepts. */
   readonly onFilter?: (text: string) => void;
@@ -34,7 +34,9 @@ export async function pick<T>(options: PickOptions<T>): Promise<Outcome<T>> {
   box.placeholder = options.placeholder;
   box.matchOnDescription = true;
   box.items = options.items;
-  box.activeItems = box.items.filter((item) => isChoice(item) && options.active?.(item.value) === true).slice(0, 1);
+  const choices = box.items.filter(isChoice<T>);
+  // Without a focused item, Enter does nothing.
+  box.activeItems = [...choices.filter(({ value }) => options.active?.(value) === true), ...choices].slice(0, 1);
   return await showBox(box, (resolve) =>
     box.onDidAccept(() => {
       options.onFilter?.(box.value);

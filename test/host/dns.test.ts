@@ -32,7 +32,7 @@ function answerLists(...answers: string[]): { readonly shown: string[][]; restor
         const items = box.items ?? [];
         shown.push(items.map(({ label, detail = '' }) => `${label} ${detail}`.trim()));
         const answer = answers.shift();
-        const chosen = items.filter(({ label }) => answer !== undefined && label.includes(answer));
+        const chosen = answer === ENTER ? (box.activeItems ?? []) : items.filter(({ label }) => answer !== undefined && label.includes(answer));
         Object.assign(box, { selectedItems: chosen });
         setImmediate(() => (chosen.length === 0 ? hidden : accepted).fire());
       },
@@ -43,6 +43,9 @@ function answerLists(...answers: string[]): { readonly shown: string[][]; restor
   Object.assign(vscode.window, { createQuickPick: fake });
   return { shown, restore: () => void Object.assign(vscode.window, { createQuickPick }) };
 }
+
+/** An answer that takes the item with the focus. */
+const ENTER = '\n';
 
 describe('The question for the domain', () => {
   const taken = 'www.example.com';
@@ -82,7 +85,7 @@ describe('The question for the domain', () => {
   });
 
   it('The question for the domain refuses a taken name and one outside of the chosen domain, and asks again', async () => {
-    const lists = answerLists('DNS records at DigitalOcean', 'example.com');
+    const lists = answerLists('DNS records at DigitalOcean', ENTER);
     const boxes = answerBoxes(taken, 'apps.example.org', 'paas.example.com');
     const { createInputBox } = vscode.window;
     const { event: onDidTriggerButton } = new vscode.EventEmitter<vscode.QuickInputButton>();

@@ -62,6 +62,12 @@ describe('The tree of a Swarm cluster on this computer', () => {
     assert.equal(child(child(root, 'Platform'), 'haproxy').facts.description, '2 of 3 running, 1 failed');
   });
 
+  it("shortens long names in the middle, so that a node's number and state stay visible", () => {
+    const long = nodes.map((node) => ({ ...node, name: `production-cluster-of-my-${node.name}` }));
+    const labels = child(clusterRow({ ...cluster, nodes: long }), 'Nodes').children().map(({ facts }) => facts.label);
+    assert.deepEqual(labels, ['produc…ome-1', 'produc…ome-2', 'produc…ome-3']);
+  });
+
   it('says which nodes need a reboot, a new agent or new settings, and offers Update Nodes', () => {
     const upkeep = { isRebootDue: true, isAgentOld: true, areSettingsDue: true } as const;
     const changed = nodes.map((node) => (node.name === 'home-3' ? { ...node, upkeep } : node));

@@ -21,14 +21,9 @@ export const checkSpec = (
  * prefix.
  */
 export function checkPrefix({ prefix }: Pick<ClusterSpec, 'prefix'>): Obstacle[] {
-  const isName = /^[a-z0-9-]{1,50}$/.test(prefix) && !prefix.startsWith('-') && !prefix.endsWith('-');
-  return isName
-    ? []
-    : [
-        obstacle(
-          `"${prefix.slice(0, 60)}" is not a valid name prefix. Use at most 50 lowercase letters, digits and dashes.`,
-        ),
-      ];
+  const invalid = (rule: string): Obstacle[] => [obstacle(`"${prefix.slice(0, 60)}" is not a valid name prefix. ${rule}`)];
+  if (!/^[a-z0-9-]{1,50}$/.test(prefix)) return invalid('Use 1 to 50 lowercase letters, digits and dashes.');
+  return /^-|-$/.test(prefix) ? invalid("It can't begin or end with a dash.") : [];
 }
 
 function checkInstances(instances: number, consensus: string): Obstacle[] {

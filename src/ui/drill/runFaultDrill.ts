@@ -143,13 +143,13 @@ async function pickNode(names: readonly string[]): Promise<readonly string[] | u
 }
 
 async function pickNodes(names: readonly string[]): Promise<readonly string[] | undefined> {
-  const picked = await vscode.window.showQuickPick(names, {
-    canPickMany: true,
-    ignoreFocusOut: true,
-    title: 'Which nodes should fail?',
-    placeHolder: 'Select one or two',
-  });
-  return picked === undefined || picked.length === 0 ? undefined : picked;
+  let placeHolder = 'Select one or two';
+  for (;;) {
+    const options = { canPickMany: true, ignoreFocusOut: true, title: 'Which nodes should fail?', placeHolder } as const;
+    const picked = await vscode.window.showQuickPick(names, options);
+    if (picked === undefined || [1, 2].includes(picked.length)) return picked;
+    placeHolder = `You have selected ${picked.length === 0 ? 'none' : picked.length}. Select one or two`;
+  }
 }
 
 function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | undefined): string {

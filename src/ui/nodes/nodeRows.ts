@@ -51,6 +51,9 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
 const rowId = ({ id }: ClusterSnapshot, { name, instanceId }: NodeSnapshot): string =>
   `${id}/node/${instanceId === 0 ? name : instanceId}`;
 
+/** Leaves out the middle of a long name, so that the node's number and state fit the sidebar. */
+const shortenName = (name: string): string => (name.length <= 14 ? name : `${name.slice(0, 6)}…${name.slice(-5)}`);
+
 function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const units = cluster.units.filter((unit) => unit.machineId === node.machineId);
   const stale = lastSeen(node);
@@ -72,7 +75,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   ];
   return new Row({
     id: rowId(cluster, node),
-    label: node.name,
+    label: shortenName(node.name),
     description: fitParts(parts.filter((part) => part !== undefined).slice(0, MAX_PARTS), ROOM),
     icon: iconOf(cluster, node, failed > 0 || isOverloaded || node.upkeep?.isDiskFull === true),
     context: nodeContext(cluster, node),

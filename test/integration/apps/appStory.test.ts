@@ -67,7 +67,10 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
     await apps.removeDomain(id, 'shop', 'www.example.com', context());
 
     await apps.rollBack(id, 'shop', 2, context());
-    assert.deepEqual((await read()).configNames, []);
+    const { configNames, releases } = await read();
+    assert.deepEqual(configNames, []);
+    assert.equal(releases[0]?.summary, 'admin rolled back to v2');
+    for (const { createdAt = Infinity } of releases) assert.ok(createdAt <= Date.now() + 1_000, 'it is in the past');
     await apps.setConfig(id, 'shop', { LEVEL: 'info' }, context());
     assert.deepEqual((await read()).configNames, ['LEVEL'], 'the values of the later release stay away');
     assert.match(await apps.readLogs(id, 'shop', 100, context().signal), /shop/);

@@ -1,4 +1,6 @@
-import type { AppDetails } from '../../../core/model/apps';
+import type { AppDetails, AppRelease } from '../../../core/model/apps';
+import { SECOND } from '../../../core/model/measures';
+import type { Clock } from '../../../core/ports/host';
 import type { Controller } from '../clients/controllerApi';
 
 export async function readReleases(
@@ -10,8 +12,8 @@ export async function readReleases(
 }
 
 /** Leaves out the values of the configuration, which may be secrets. */
-export async function readDetails(controller: Controller, app: string): Promise<AppDetails> {
-  const [processes, releases, domains, config] = await Promise.all([
+export async function readDetails(controller: Controller, app: string, clock: Clock): Promise<AppDetails> {
+  const [processes, { releases, withImage }, domains, config] = await Promise.all([
     controller.listProcesses(app),
     readReleases(controller, app),
     controller.listDomains(app),
@@ -19,10 +21,25 @@ export async function readDetails(controller: Controller, app: string): Promise<
   ]);
   return {
     processes: [...processes].sort((a, b) => compare(a.type, b.type) || a.number - b.number),
-    ...releases,
+    releases: nameRollbacks(inThisComputersTime(releases, clock)),
+    withImage,
     domains: [...domains].sort(compare),
     configNames: Object.keys(config).sort(compare),
   };
 }
+
+/** The practice cloud's clock runs ahead. Each release keeps the age that it has there. */
+function inThisComputersTime(releases: readonly AppRelease[], clock: Clock): AppRelease[] {
+  const lead = Math.round((clock.now() - Date.now()) / SECOND) * SECOND;
+  return releases.map((one) => (one.createdAt === undefined ? one : { ...one, createdAt: one.createdAt - lead }));
+}
+
+/** A rollback ends with a second release, which sets its configuration again. The controller says that this "changed nothing". */
+const nameRollbacks = (newestFirst: readonly AppRelease[]): AppRelease[] =>
+  newestFirst.map((release, index) => {
+    const summary = newestFirst[index + 1]?.summary ?? '';
+    const endsRollback = release.summary.endsWith(' changed nothing') && / rolled back to v\d+$/.test(summary);
+    return endsRollback ? { ...release, summary } : release;
+  });
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -40,7 +40,7 @@ export const deisApps: PlatformApps = {
   refusals: ['controllerRefused'],
 
   list: (run) => withController(run, (controller) => controller.listApps()),
-  readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),
+  readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app, run.provider.clock)),
   readProcessTypes: (run, app) => withController(run, (controller) => readProcessTypes(controller, app)),
   readConfig: (run, app) => withController(run, (controller) => controller.getConfig(app)),
   readLogs,

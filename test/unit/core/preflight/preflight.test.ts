@@ -134,6 +134,7 @@ describe('Preflight', () => {
       for (const prefix of ['', '-a', 'a-', 'A', 'a b', 'a.b', 'a'.repeat(60)]) {
         assertOnly(find({}, { prefix }), /is not a valid name prefix/);
       }
+      for (const prefix of ['-a', 'a-']) assertOnly(find({}, { prefix }), /begin or end with a dash/);
     });
   });
 

@@ -32,7 +32,7 @@ export async function askForPaths(
   const target = await choose(
     otherApps.map((label) => ({
       label,
-      detail: `Every visitor of ${app} can then reach all of ${label}, which makes it public.`,
+      detail: `Every visitor of ${app} can then reach ${label} through this path, even if it is private.`,
     })),
     { title: `Which app should answer ${prefix}?` },
   );

@@ -28,7 +28,7 @@ function describeVisibility({ isPrivate }: AppSettings, publicPaths: readonly Ap
   if (isPrivate && publicPaths.length > 0)
     return {
       description: `public at ${describePublicPaths(publicPaths)}`,
-      detail: 'It has no address of its own, but every visitor reaches the whole app through a path of another app.',
+      detail: 'It has no address of its own, but every visitor reaches it through a path of another app.',
     };
   return {
     description: isPrivate ? 'private' : 'public',

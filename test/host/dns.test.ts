@@ -32,7 +32,10 @@ function answerLists(...answers: string[]): { readonly shown: string[][]; restor
         const items = box.items ?? [];
         shown.push(items.map(({ label, detail = '' }) => `${label} ${detail}`.trim()));
         const answer = answers.shift();
-        const chosen = answer === ENTER ? (box.activeItems ?? []) : items.filter(({ label }) => answer !== undefined && label.includes(answer));
+        const chosen =
+          answer === ENTER
+            ? (box.activeItems ?? [])
+            : items.filter(({ label }) => answer !== undefined && label.includes(answer));
         Object.assign(box, { selectedItems: chosen });
         setImmediate(() => (chosen.length === 0 ? hidden : accepted).fire());
       },

@@ -8,6 +8,7 @@ import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall } from '../../src/ui/target';
+import { describeHttps, updateValuesRows } from '../../src/ui/https/appHttps';
 import { domainsRow } from '../../src/ui/router/domainsRow';
 import { DEIS } from '../software';
 import { answerBoxes } from './window';
@@ -49,6 +50,7 @@ describe('HTTPS in the window', () => {
     const https: Operator['apps']['https'] = {
       findProblem: () => undefined,
       isOnInternet: () => true,
+      findPlainValues: () => Promise.resolve({}),
       readTerms: () => Promise.resolve(TERMS),
       enable: (_id, authority) =>
         hasCertificates && authority.replaceCertificates !== true
@@ -71,7 +73,7 @@ describe('HTTPS in the window', () => {
     await run('deis.https.enable');
 
     assert.deepEqual(enabled, [{ directory: LETS_ENCRYPT, email: 'ann@example.com' }]);
-    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*requested only once/);
+    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*may therefore come late/);
     assert.deepEqual(boxes.shown[1]?.buttons, ['Accept and Enable', 'Read Terms']);
   });
 
@@ -103,6 +105,18 @@ describe('HTTPS in the window', () => {
 
     await run('deis.https.enable', { ...args, replaceCertificates: true });
     assert.equal(enabled.length, 1);
+  });
+
+  it("an app's row says that it has no HTTPS, and offers Update Values once it has", () => {
+    const { certificates = [] } = detailsOf({ state: 'failed', problem: 'No' }, { state: 'issued', expiresAt: 1 });
+    const app = { id: 'shop', owner: '', structure: { web: 1 }, certificates };
+
+    assert.deepEqual(describeHttps(cluster, { ...app, certificates: certificates.slice(0, 1) }), ['no HTTPS']);
+    assert.deepEqual(describeHttps(cluster, app), [`no HTTPS at ${certificates[0]?.domain}`]);
+    assert.deepEqual(describeHttps(cluster, { ...app, certificates: certificates.slice(1) }), []);
+    assert.deepEqual(describeHttps({ ...cluster, provider: 'local' }, app), []);
+    const [row] = updateValuesRows(cluster, { ...app, plainValues: ['URL'] });
+    assert.equal(row?.facts.command?.command, 'deis.app.updateValues');
   });
 
   it("a domain's row shows the expiry, or why there is no certificate", () => {

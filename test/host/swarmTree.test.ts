@@ -64,7 +64,9 @@ describe('The tree of a Swarm cluster on this computer', () => {
 
   it("shortens long names in the middle, so that a node's number and state stay visible", () => {
     const long = nodes.map((node) => ({ ...node, name: `production-cluster-of-my-${node.name}` }));
-    const labels = child(clusterRow({ ...cluster, nodes: long }), 'Nodes').children().map(({ facts }) => facts.label);
+    const labels = child(clusterRow({ ...cluster, nodes: long }), 'Nodes')
+      .children()
+      .map(({ facts }) => facts.label);
     assert.deepEqual(labels, ['produc…ome-1', 'produc…ome-2', 'produc…ome-3']);
   });
 

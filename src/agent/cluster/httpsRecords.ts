@@ -38,8 +38,6 @@ export const CertificateRecord = v.looseObject({
       directory: v.string(),
       /** Absent: the order is under way, or was cut off. */
       error: v.optional(v.string()),
-      /** The certificate authority itself refused the order. */
-      isRefused: v.optional(v.boolean()),
       /** The authority's Retry-After. */
       notBefore: v.optional(v.number()),
     }),

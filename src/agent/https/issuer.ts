@@ -134,7 +134,7 @@ export class Issuer {
         error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
       const explained = isRefused && notBefore === undefined ? withIpv6Advice(message, reach) : message;
       // The pause begins at the failure.
-      const failed = { ...tries, lastAt: Date.now(), error: explained, isRefused, notBefore };
+      const failed = { ...tries, lastAt: Date.now(), error: explained, notBefore };
       await patiently(() =>
         updateCertificate(domain, (old) => (old.tries?.lastAt === lastAt ? { ...old, tries: failed } : old)),
       );

@@ -32,15 +32,12 @@ export const renewalTime = (now: number, expiresAt: number): number =>
 export const triesAt = ({ tries }: CertificateRecord, { directory }: HttpsRecord): CertificateRecord['tries'] =>
   tries?.directory === directory ? tries : undefined;
 
-/** Infinity: not until the user enables HTTPS again. */
+/** A name with a shared quota is retried like any other, because that quota refills all the time, and a refused order uses none. */
 export function nextOrderAt(record: CertificateRecord, account: HttpsRecord): number {
   const issued = record.issued?.directory === account.directory ? record.issued : undefined;
   const tries = triesAt(record, account);
   if (tries === undefined) return issued?.renewAt ?? 0;
   const isAskedAgain = account.acceptedAt > tries.lastAt;
-  // A renewal is not counted against the shared quota.
-  if (hasSharedQuota(record.domain) && issued === undefined && tries.isRefused === true && !isAskedAgain)
-    return Infinity;
   const pause = Math.min(PAUSES[tries.count - 1] ?? LONGEST_PAUSE, isAskedAgain ? ASKED_PAUSE : Infinity);
   return Math.max(tries.lastAt + pause * MINUTE, tries.notBefore ?? 0);
 }
@@ -75,7 +72,6 @@ export function describeCertificate(state: State, domain: string, now: number): 
   const known = issued !== undefined && issued.expiresAt > now ? { ...named, expiresAt: issued.expiresAt } : named;
   const nextTryAt = nextOrderAt(record, account);
   const problem = triesAt(record, account)?.error;
-  if (nextTryAt === Infinity) return { ...known, state: 'givenUp', problem };
   if (nextTryAt <= now && unresolved !== undefined) return { ...known, state: 'unresolved', problem: unresolved };
   if (problem !== undefined) return { ...known, state: 'failed', problem, nextTryAt };
   return { ...known, state: 'expiresAt' in known ? 'issued' : 'ordering' };

@@ -1,5 +1,7 @@
+import pLimit from 'p-limit';
 import { hasPlatform, type App, type AppDetails, type ClusterApps } from '../model/apps';
 import { ClusterError, isCancelled } from '../model/errors';
+import { findPlainValues, secureHostsOf } from '../model/https';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
@@ -13,12 +15,15 @@ const INTERVAL_MS = 10_000;
 const OPEN_MS = 45_000;
 /** Domains and configuration may change without a new process. */
 const DETAILS_MS = 30_000;
+const READS_AT_ONCE = 4;
 
 /** What is known about one cluster. */
 interface Known {
   apps?: ClusterApps;
   /** `mark` is a fingerprint of the app's state. The details are outdated when it changes. */
   readonly details: Map<string, { readonly details: AppDetails; readonly readAt: number; readonly mark: string }>;
+  /** For each app, its `plainValues`. They are read again when `mark` changes. */
+  readonly plain: Map<string, { readonly names: string[]; readonly mark: string }>;
   /** When the tree last asked for the details of an app. */
   readonly askedAt: Map<string, number>;
   /** Counts the refreshes, each of which outdates the details. */
@@ -65,7 +70,12 @@ export class AppWatch extends ClusterPoller {
   }
 
   #knownOf(clusterId: string): Known {
-    const known = this.#known.get(clusterId) ?? { details: new Map(), askedAt: new Map(), changes: 0 };
+    const known = this.#known.get(clusterId) ?? {
+      details: new Map(),
+      plain: new Map(),
+      askedAt: new Map(),
+      changes: 0,
+    };
     this.#known.set(clusterId, known);
     return known;
   }
@@ -75,7 +85,8 @@ export class AppWatch extends ClusterPoller {
     const before = stateOf(known);
     try {
       const run = await this.deps.open(cluster.id, signal);
-      const apps = (await run.platform.apps.list(run)).sort((a, b) => (a.id < b.id ? -1 : 1));
+      const listed = (await run.platform.apps.list(run)).sort((a, b) => (a.id < b.id ? -1 : 1));
+      const apps = await this.#withPlainValues(run, cluster, listed);
       const open = apps.filter(({ id }) => this.#isOpen(known, id));
       await Promise.all(open.map((app) => this.#readDetails(run, cluster, app)));
       const localPort = localPortOf(run);
@@ -95,6 +106,23 @@ export class AppWatch extends ClusterPoller {
       };
     }
     if (!signal.aborted && stateOf(known) !== before) this.deps.onDidChange();
+  }
+
+  /** A certificate may come long after the values that have its address. Only the names are kept, because values may be secrets. */
+  async #withPlainValues(run: PlatformRun, cluster: ClusterSnapshot, apps: readonly App[]): Promise<readonly App[]> {
+    const hosts = secureHostsOf(apps);
+    if (hosts.length === 0) return apps;
+    const { plain, changes } = this.#knownOf(cluster.id);
+    return await pLimit(READS_AT_ONCE).map(apps, async (app) => {
+      const mark = JSON.stringify([changes, hosts, markOf(cluster, app.id)]);
+      if (plain.get(app.id)?.mark !== mark)
+        await run.platform.apps.readConfig(run, app.id).then(
+          (values) => plain.set(app.id, { names: Object.keys(findPlainValues(values, hosts)), mark }),
+          (error: unknown) => this.deps.log.debug(`Can't read the values of ${app.id}: ${String(error)}`),
+        );
+      const { names = [] } = plain.get(app.id) ?? {};
+      return names.length === 0 ? app : { ...app, plainValues: names };
+    });
   }
 
   async #readDetails(run: PlatformRun, cluster: ClusterSnapshot, { id, structure }: App): Promise<void> {

@@ -3,6 +3,7 @@ import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/appRules';
 import { invalidInput } from '../model/errors';
+import { findPlainValues, secureHostsOf } from '../model/https';
 import { hasLocalHttps } from '../model/names';
 import { HTTPS_PORT } from '../model/network';
 import { isPublic, hasHostFirewall } from '../model/providers';
@@ -53,6 +54,12 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
     async enable(id: string, authority: Authority, signal: AbortSignal) {
       await ensurePossible(id, authority, signal);
       await change(id, signal, (https, run) => https.enable(run, authority));
+    },
+    /** The app's values that need https://, with their new texts. */
+    async findPlainValues(id: string, app: string, signal: AbortSignal): Promise<Record<string, string>> {
+      const run = await parts.runner.open(id, signal);
+      const { apps } = run.platform;
+      return findPlainValues(await apps.readConfig(run, app), secureHostsOf(await apps.list(run)));
     },
     disable: (id: string, signal: AbortSignal) => change(id, signal, (https, run) => https.disable(run)),
   };

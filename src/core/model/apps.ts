@@ -29,6 +29,10 @@ export interface App {
   /** The paths of other apps through which every visitor reaches it. */
   readonly publicPaths?: readonly AppPath[];
   readonly internalName?: string;
+  /** For those of its names that can have one. */
+  readonly certificates?: readonly Certificate[];
+  /** The names of its values that have `http://` before a name with a certificate. Only the watch of the apps fills it in. */
+  readonly plainValues?: readonly string[];
   /** Names what the app has in place of what its deis.jsonc says. */
   readonly differsFromFile?: readonly string[];
   /** It was restored, and the user has yet to say that the old cluster is gone. */

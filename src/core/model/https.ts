@@ -3,7 +3,7 @@ export interface Certificate {
   readonly domain: string;
   /**
    * `off`: the terms are not accepted. `impossible`: the name exists on one computer only. `unresolved`: it does not lead to the
-   * cluster. `givenUp`: it has had its one try. The last three of the list may also describe a renewal.
+   * cluster. `givenUp`: an agent of protocol 9 does not try again. The last three of the list may also describe a renewal.
    */
   readonly state: 'off' | 'impossible' | 'ordering' | 'issued' | 'unresolved' | 'failed' | 'givenUp';
   /** Present while the routers serve a valid certificate. */
@@ -20,11 +20,36 @@ export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 export const isStaging = (directory: string): boolean => /^https:\/\/acme-staging\b/i.test(directory);
 
 export const SHARED_QUOTA =
-  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is often used up. A certificate for such a name is therefore requested only once.";
+  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is used up at times. The certificate for such a name may therefore come late.";
 
 /** `https://shop.example.com` if the name has a certificate. */
 export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>
   `${certificates.some(({ domain, expiresAt }) => domain === host && expiresAt !== undefined) ? 'https' : 'http'}://${host}`;
+
+/** The names of these apps that have a certificate. */
+export const secureHostsOf = (apps: readonly { readonly certificates?: readonly Certificate[] }[]): string[] =>
+  apps.flatMap(({ certificates = [] }) =>
+    certificates.flatMap((one) => (one.expiresAt === undefined ? [] : one.domain)),
+  );
+
+/** The scheme and the host of an address without a port or a login. */
+const ORIGIN = /\b(http|ws)s?:\/\/([\w.-]+)(?![\w.:@-])/g;
+
+/** The values that lead to one of these names without TLS, as they should be. A list that has both forms is meant that way. */
+export function findPlainValues(
+  values: Readonly<Record<string, string>>,
+  secureHosts: readonly string[],
+): Record<string, string> {
+  const changed = Object.entries(values).flatMap(([name, value]) => {
+    const origins = new Set(value.match(ORIGIN));
+    const next = value.replaceAll(ORIGIN, (origin, scheme: string, host: string) => {
+      const secure = `${scheme}s://${host}`;
+      return secureHosts.includes(host) && !origins.has(secure) ? secure : origin;
+    });
+    return next === value ? [] : [[name, next] as const];
+  });
+  return Object.fromEntries(changed);
+}
 
 /** On this computer, TLS ends at the proxy in front of the routers, which tells them so with this `Forwarded` header. */
 export const FORWARDED_BY_FRONT = 'by=_deis-front;proto=https';

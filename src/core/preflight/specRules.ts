@@ -21,7 +21,9 @@ export const checkSpec = (
  * prefix.
  */
 export function checkPrefix({ prefix }: Pick<ClusterSpec, 'prefix'>): Obstacle[] {
-  const invalid = (rule: string): Obstacle[] => [obstacle(`"${prefix.slice(0, 60)}" is not a valid name prefix. ${rule}`)];
+  const invalid = (rule: string): Obstacle[] => [
+    obstacle(`"${prefix.slice(0, 60)}" is not a valid name prefix. ${rule}`),
+  ];
   if (!/^[a-z0-9-]{1,50}$/.test(prefix)) return invalid('Use 1 to 50 lowercase letters, digits and dashes.');
   return /^-|-$/.test(prefix) ? invalid("It can't begin or end with a dash.") : [];
 }

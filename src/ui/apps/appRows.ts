@@ -23,6 +23,7 @@ import { healthsOf, processesOf, summarizeProcesses, type ShownProcess } from '.
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
 import { describeDataAtRisk, describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
 import { appSettingsRows } from './appSettingsRows';
+import { describeHttps, explainHttps, updateValuesRows } from '../https/appHttps';
 import { configRow } from './configRow';
 import { domainsRow } from '../router/domainsRow';
 import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
@@ -124,7 +125,7 @@ function describeAddress({ id, isPrivate, publicPaths }: App, hostOf: (app: stri
   if (isPrivate !== true) return hostOf(id);
   if (publicPaths === undefined) return 'none, because the app is private';
   const addresses = publicPaths.map(({ prefix, app }) => (hostOf(app) ?? app) + prefix);
-  return `${addresses.join(', ')}, through which every visitor reaches the whole app`;
+  return `${addresses.join(', ')}, through which every visitor reaches the app`;
 }
 
 function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
@@ -144,6 +145,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeJobTrouble(app),
       ...describeWarnings(app),
       healths.length === 0 ? 'no processes' : summarizeProcesses(cluster, app, processes),
+      ...describeHttps(cluster, app),
       ...describeVisibility(app),
       ...(app.isPaused === true ? ['paused'] : []),
       ...(app.differsFromFile ? [`differs from ${APP_FILE} in ${joinNames(app.differsFromFile)}`] : []),
@@ -166,6 +168,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Owner', app.owner === '' ? undefined : app.owner],
       ['Address', describeAddress(app, hostOf)],
+      ['HTTPS', explainHttps(cluster, app)],
       ['For other apps', hasAbility(cluster, 'appSettings') ? internalAddress(app.id) : undefined],
       [`Differs from ${APP_FILE}`, app.differsFromFile && joinNames(app.differsFromFile, Infinity)],
     ]),
@@ -183,6 +186,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         ...failedRequestRows(cluster, app),
         ...incidentRows(cluster, app),
         ...warningRows(cluster, app),
+        ...updateValuesRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         ...jobRows(cluster, app),
         ...detailRows.map((row) => (isUnreadable ? new Row({ ...row.facts, description: 'unknown' }) : row)),

@@ -25,11 +25,7 @@ const relays = new Map<string, Promise<number>>();
  * The address to give to `openExternal`. Safari before macOS 26 does not resolve APP.localhost, and a remote window forwards only
  * ports of plain localhost. In both cases the app gets such a port until the window closes.
  */
-export async function findBrowserAddress(
-  address: string,
-  context: PortContext,
-  around = HERE,
-): Promise<string> {
+export async function findBrowserAddress(address: string, context: PortContext, around = HERE): Promise<string> {
   const app = new URL(address);
   const canBeRelayed = app.protocol === 'http:' && app.hostname.endsWith('.localhost');
   if (!canBeRelayed || !(await needsRelay(app, around))) return address;

@@ -112,7 +112,11 @@ function openLocalRouter(services: Services, forwarding: Forwarding): Promise<nu
   return port;
 }
 
-async function forward({ operator, log }: Services, { kind, to: clusterId }: Forwarding, socket: Socket): Promise<void> {
+async function forward(
+  { operator, log }: Services,
+  { kind, to: clusterId }: Forwarding,
+  socket: Socket,
+): Promise<void> {
   const ended = new AbortController();
   socket.on('close', () => ended.abort()).on('error', () => socket.destroy());
   try {

@@ -145,7 +145,12 @@ async function pickNode(names: readonly string[]): Promise<readonly string[] | u
 async function pickNodes(names: readonly string[]): Promise<readonly string[] | undefined> {
   let placeHolder = 'Select one or two';
   for (;;) {
-    const options = { canPickMany: true, ignoreFocusOut: true, title: 'Which nodes should fail?', placeHolder } as const;
+    const options = {
+      canPickMany: true,
+      ignoreFocusOut: true,
+      title: 'Which nodes should fail?',
+      placeHolder,
+    } as const;
     const picked = await vscode.window.showQuickPick(names, options);
     if (picked === undefined || [1, 2].includes(picked.length)) return picked;
     placeHolder = `You have selected ${picked.length === 0 ? 'none' : picked.length}. Select one or two`;

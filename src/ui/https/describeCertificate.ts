@@ -49,7 +49,7 @@ function describeState(
     case 'givenUp':
       return {
         short: 'tried once, refused',
-        long: `${problem}. Use your own domain, or run Enable HTTPS to try again.`,
+        long: `${problem}. Run Update Nodes, after which the cluster tries again by itself.`,
       };
     case 'failed': {
       const when = nextTryAt > now ? `in ${age(nextTryAt - now)}` : 'now';

@@ -52,7 +52,7 @@ async function testProblems({ pebble, node, ask, askSecurely, stateOf, issued }:
     const states = await Promise.all([ELSEWHERE, REFUSED, SHARED].map(stateOf));
     assert.deepEqual(
       states.map(({ state }) => state),
-      ['unresolved', 'failed', 'givenUp'],
+      ['unresolved', 'failed', 'failed'],
     );
     assert.match(states[0]?.problem ?? '', /203\.0\.113\.2, which does not answer/);
     assert.match(states[1]?.problem ?? '', /rejectedIdentifier/);
@@ -76,7 +76,7 @@ async function testRenewal(
   { cloud, issuer, staying, node, send, ask, askSecurely, stateOf, issued }: Site,
 ): Promise<void> {
   await issued(NAME);
-  await soon(async () => assert.equal((await stateOf(SHARED)).state, 'givenUp'));
+  await soon(async () => assert.equal((await stateOf(SHARED)).state, 'failed'));
   cloud.lifecycle.crash(issuer.instanceId);
   await eventually(() => assert.rejects(ask(issuer, { signal: AbortSignal.timeout(1_000) })));
   const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==' };
@@ -101,7 +101,7 @@ async function testRenewal(
   assert.deepEqual(broken, []);
   socket.write('still here');
   assert.equal(String(await Promise.race([once(socket, 'data'), once(socket, 'close')])), 'still here');
-  assert.equal((await stateOf(SHARED)).state, 'givenUp');
+  await soon(async () => assert.equal((await stateOf(SHARED)).state, 'failed'));
 }
 
 async function testOtherAuthority(t: TestContext, { cluster, pebble, directory, issued }: Site): Promise<void> {

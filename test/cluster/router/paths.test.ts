@@ -70,10 +70,37 @@ describe('A path', { timeout: 120_000 }, () => {
   for (const strip of [false, true])
     it(`can't be left by a dot segment in any encoding, ${strip ? 'without' : 'with'} its prefix`, async (t) => {
       const router = await startSite(t, { paths: [{ prefix: '/api', app: 'api', ...(strip && { strip }) }] });
-      const dots = ['..', '%2e%2E', '.%2e', '%252e%252e', '%25252e.', '%%32%65.', '%25%32%65.', '.%09.', '%c0%ae%c0%ae'];
-      dots.push('%u002e%u002e', '%EF%BC%8E%EF%BC%8E', '%e2%80%a5', `%${'25'.repeat(6_000)}2e.`, `.${'%09'.repeat(4_000)}.`);
+      const dots = [
+        '..',
+        '%2e%2E',
+        '.%2e',
+        '%252e%252e',
+        '%25252e.',
+        '%%32%65.',
+        '%25%32%65.',
+        '.%09.',
+        '%c0%ae%c0%ae',
+      ];
+      dots.push(
+        '%u002e%u002e',
+        '%EF%BC%8E%EF%BC%8E',
+        '%e2%80%a5',
+        `%${'25'.repeat(6_000)}2e.`,
+        `.${'%09'.repeat(4_000)}.`,
+      );
       const starts = ['/api/', '/api//', '/api/a%2f', '/api/a\\', '/api/a%255C', '/api/a%c0%af', '/api/100%/'];
-      const ends = ['', '/admin', '%2Fadmin', '\\admin', ';a/admin', '%3b/admin', '%00/admin', '%20/admin', '%3f', '?a'];
+      const ends = [
+        '',
+        '/admin',
+        '%2Fadmin',
+        '\\admin',
+        ';a/admin',
+        '%3b/admin',
+        '%00/admin',
+        '%20/admin',
+        '%3f',
+        '?a',
+      ];
       const refused = [
         ...dots.map((segment) => `/api/${segment}/admin`),
         ...starts.map((start) => `${start}../admin`),
@@ -84,7 +111,18 @@ describe('A path', { timeout: 120_000 }, () => {
       for (const path of refused)
         assert.equal((await router.visit('shop.test', { path })).status, 400, path.slice(0, 60));
 
-      const names = ['a..b', '..a', 'a..', '...', '.a', '%5B...slug%5D', 'a%2Fb', '100%25%20sure', 'a%20..%20b', 'a?b=/../c'];
+      const names = [
+        'a..b',
+        '..a',
+        'a..',
+        '...',
+        '.a',
+        '%5B...slug%5D',
+        'a%2Fb',
+        '100%25%20sure',
+        'a%20..%20b',
+        'a?b=/../c',
+      ];
       for (const name of names) {
         const { text } = await router.visit('shop.test', { path: `/api/${name}` });
         assert.equal(text, `api shop.test${strip ? '' : '/api'}/${name}`);

@@ -23,7 +23,7 @@ const issued = { id: 'a', directory, since: 0, renewAt: 60 * DAY, expiresAt: 90 
 const failed = (domain: string, more: Partial<NonNullable<CertificateRecord['tries']>> = {}): CertificateRecord => ({
   kind: 'certificate',
   domain,
-  tries: { count: 1, lastAt: 1, directory, error: 'No', isRefused: true, ...more },
+  tries: { count: 1, lastAt: 1, directory, error: 'No', ...more },
 });
 
 describe('The schedule of orders', () => {
@@ -43,12 +43,12 @@ describe('The schedule of orders', () => {
     assert.deepEqual([isForgettable(record, DAY), isForgettable(record, 3 * DAY)], [false, true]);
   });
 
-  it('tries a name with a shared quota once, but goes on for an outage, a renewal or the user', () => {
+  it('tries a name with a shared quota again, as soon as the authority allows it', () => {
     for (const name of ['a.1-2-3-4.sslip.io', 'a.1.2.3.4.nip.io']) {
-      assert.equal(nextOrderAt(failed(name), account), Infinity);
-      assert.equal(nextOrderAt(failed(name, { isRefused: false }), account), 1 + MINUTE);
-      assert.equal(nextOrderAt({ ...failed(name), issued }, account), 1 + MINUTE);
-      assert.equal(nextOrderAt(failed(name), { ...account, acceptedAt: 2 }), 1 + MINUTE);
+      // An agent of version 0.9.0 has stored `isRefused`, and given up.
+      assert.equal(nextOrderAt(failed(name, { isRefused: true, notBefore: 2_000 }), account), 1 + MINUTE);
+      assert.equal(nextOrderAt(failed(name, { isRefused: true, count: 9 }), account), 1 + 6 * HOUR);
+      assert.equal(nextOrderAt(failed(name, { notBefore: DAY }), account), DAY);
     }
   });
 

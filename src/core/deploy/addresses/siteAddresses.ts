@@ -7,18 +7,31 @@ import { addressOfHost } from '../../model/https';
 import type { Addressed } from '../file/references';
 import type { OpenCluster } from './openCluster';
 
-/** Gives the address of each of the folder's apps. `main` is its own app, and `apps` are those that exist. */
-async function readUrls({ run, domain: known }: OpenCluster, main: string, apps: readonly string[]) {
+/** An authority usually answers within seconds. */
+const ORDER_MS = 30_000;
+
+/** A new app's certificate is being ordered. If it is refused, a value with https:// would lead nowhere, so the outcome decides. */
+async function readAfterOrders(run: OpenCluster['run'], app: string, until: number): Promise<AppDetails> {
+  const { clock } = run.provider;
+  let details = await run.platform.apps.readDetails(run, app);
+  while (details.certificates?.some(({ state }) => state === 'ordering') === true && clock.now() < until) {
+    await clock.sleep(1_000, run.signal);
+    details = await run.platform.apps.readDetails({ ...run, replies: undefined }, app);
+  }
+  return details;
+}
+
+/** Gives the address of each of the folder's apps. `apps` are those that exist. */
+async function readUrls({ run, domain: known }: OpenCluster, apps: readonly string[]) {
   const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
   const details = new Map<string, AppDetails>();
-  for (const app of apps) details.set(app, await run.platform.apps.readDetails(run, app));
-  const { certificates = [] } = details.get(main) ?? {};
-  const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
+  const until = run.provider.clock.now() + ORDER_MS;
+  for (const app of apps) details.set(app, await readAfterOrders(run, app, until));
   return (app: string) => {
     const own = details.get(app);
     const host = findSiteHost(app, own?.domains) ?? `${app}.${domain}`;
     const primary = own?.settings?.primaryDomain ?? undefined;
-    const url = localBrowserAddressOf(run, app, own) ?? `${scheme}://${host}`;
+    const url = localBrowserAddressOf(run, app, own) ?? addressOfHost(host, own?.certificates);
     return {
       host,
       url,
@@ -37,7 +50,7 @@ export async function readAddresses(
   main: string,
   apps: readonly string[],
 ): Promise<(value: string) => string> {
-  const urlsOf = await readUrls(cluster, main, [...new Set([main, ...apps])]);
+  const urlsOf = await readUrls(cluster, [...new Set([main, ...apps])]);
   return (value) =>
     value.replaceAll(/\0(host|address|socket) ([\w-]+)\0/g, (_, kind: string, app: string) => {
       const { host, url } = urlsOf(app);
@@ -54,7 +67,6 @@ export async function addressesOf(
   const existing = (await cluster.apps.list(cluster.id, cluster.context.signal)).map(({ id }) => id);
   const urlsOf = await readUrls(
     cluster,
-    named[0]?.name ?? '',
     named.flatMap(({ name }) => (existing.includes(name) ? name : [])),
   );
   return named.map(({ key, name }) => ({ key, name, url: urlsOf(name).primaryUrl ?? urlsOf(name).url }));

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { createClock } from '../../../../src/adapters/net/clock';
+import type { Certificate } from '../../../../src/core/model/https';
 import { AppWatch } from '../../../../src/core/apps/appWatch';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
@@ -19,15 +21,20 @@ describe('The apps that the tree shows', () => {
   let isLoggedIn: boolean;
   let shop: ReturnType<FakeController['add']>;
   let watch: AppWatch;
+  let certificates: Certificate[];
   beforeEach(() => {
     [time, controller, units, changes, isLoggedIn] = [new FakeTime(), new FakeController(), [], 0, true];
+    certificates = [];
     shop = controller.add('shop', 1);
     shop.config = { TOKEN: 'secret' };
     const api = controller.api.open({} as never, '');
     const apps: Partial<PlatformApps> = {
       list: () =>
-        isLoggedIn ? api.listApps() : Promise.reject(new ClusterError('Log in.', { code: 'loginRejected' })),
-      readDetails: (_run, app) => readDetails(api, app),
+        isLoggedIn
+          ? api.listApps().then((all) => all.map((app) => ({ ...app, certificates })))
+          : Promise.reject(new ClusterError('Log in.', { code: 'loginRejected' })),
+      readDetails: (_run, app) => readDetails(api, app, createClock()),
+      readConfig: (_run, app) => api.getConfig(app),
     };
     watch = new AppWatch({
       // Nothing else of the snapshot and the run is used.
@@ -49,6 +56,28 @@ describe('The apps that the tree shows', () => {
     handle.dispose();
     await time.advance(60_000);
     assert.equal(controller.calls.length, 7);
+  });
+
+  it('Values with http:// are named once their address has a certificate, and are read once for each release', async () => {
+    shop.config = {
+      URL: 'http://shop.test/a',
+      SOCKETS: '["ws://shop.test"]',
+      BOTH: 'http://shop.test,https://shop.test',
+      OTHERS: 'http://shop.test.example http://shop.test:8080 http://api.internal shop.test',
+    };
+    const named = () => watch.appsOf('c')?.apps[0]?.plainValues;
+    watch.watch();
+    await time.advance(1);
+    assert.equal(named(), undefined);
+
+    certificates = [{ domain: 'shop.test', state: 'issued', expiresAt: 1, hasSharedQuota: false }];
+    await time.advance(60_000);
+    assert.deepEqual(named(), ['URL', 'SOCKETS']);
+    assert.equal(controller.calls.filter((call) => call === 'getConfig').length, 1);
+
+    shop.config = { URL: 'https://shop.test/a' };
+    await watch.reread('c');
+    assert.equal(named(), undefined);
   });
 
   it('The details of an app are read while its row is open', async () => {

@@ -1,0 +1,44 @@
+/** What an app's row says about HTTPS. */
+import type { App } from '../../core/model/apps';
+import { joinNames } from '../../core/model/format';
+import { isPublic } from '../../core/model/providers';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { PROBLEM_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { appTarget } from '../target';
+import { describeCertificate } from './describeCertificate';
+
+/** The names at which visitors on the Internet reach the app without encryption. */
+const withoutCertificate = (cluster: ClusterSnapshot, { certificates = [], structure }: App) =>
+  isPublic(cluster) && structure['web'] !== undefined ? certificates.filter((one) => one.expiresAt === undefined) : [];
+
+export function describeHttps(cluster: ClusterSnapshot, app: App): string[] {
+  const plain = withoutCertificate(cluster, app).map(({ domain }) => domain);
+  const where = plain.length === app.certificates?.length ? '' : ` at ${joinNames(plain)}`;
+  return [...(app.plainValues ? ['values need https://'] : []), ...(plain.length === 0 ? [] : [`no HTTPS${where}`])];
+}
+
+/** For the tooltip. Undefined if every name has a certificate. */
+export function explainHttps(cluster: ClusterSnapshot, app: App): string | undefined {
+  const [first] = withoutCertificate(cluster, app);
+  return (
+    first &&
+    `${first.domain} has no certificate, so it answers only over HTTP. ${describeCertificate(cluster, first).long}`
+  );
+}
+
+export function updateValuesRows(cluster: ClusterSnapshot, { id: app, plainValues }: App): Row[] {
+  if (plainValues === undefined) return [];
+  const target = appTarget(cluster, { name: app });
+  const row = new Row({
+    id: `${cluster.id}/app/${app}/updateValues`,
+    label: 'Update Values…',
+    description: joinNames(plainValues),
+    icon: PROBLEM_ICON,
+    target,
+    tooltip:
+      'These values have an address that begins with http://, although it has a certificate now. Logins and forms may fail until they begin with https://. Click to change them.',
+    command: { command: 'deis.app.updateValues', title: 'Update Values', arguments: [target] },
+  });
+  return [row];
+}

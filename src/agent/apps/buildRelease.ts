@@ -11,6 +11,7 @@ import { settingsOf, type Build, type ReleaseData } from '../cluster/records';
 import { stagedName, type Source } from '../deploy/builder';
 import { senderOf, settlePublicFiles } from '../deploy/keptPublicValues';
 import { inspectImage, untagImage } from '../docker/images';
+import { parseAppJson } from '../jobs/definitions/appJson';
 import type { Stream } from '../stream';
 import { reportIfUnexpected } from '../system/unexpected';
 import type { Agent } from './agent';
@@ -96,6 +97,7 @@ async function buildAndCopy(
   { planned, record = change.data.build?.record }: Declared,
 ): Promise<{ data: ReleaseData & { build: Build }; base: string | undefined }> {
   const { id, old, edit } = change;
+  const appJson = parseAppJson(('appJson' in input ? input.appJson : undefined) ?? '');
   const mover = new BaseMover(agent, change, stream.signal);
   try {
     // An image that an earlier deploy has left must not take the room for this one.
@@ -105,10 +107,10 @@ async function buildAndCopy(
     const made = await makeImage(agent, stream, input, change, (digest) => mover.start(digest));
     const source = withoutDeclaredCommands(made, record, settingsOf(old));
     const image = await inspectImage(stagedName(id));
-    const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port);
+    const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port, appJson.jobs);
     const { tag } = build;
     sayIfReplaced(stream, source.procfile?.get('web'), image, change.data.build);
-    for (const text of [...warnings, ...warnOfTypesWithoutCommand(ifSaved(record), build)])
+    for (const text of [...appJson.warnings, ...warnings, ...warnOfTypesWithoutCommand(ifSaved(record), build)])
       stream.send({ event: 'warning', text });
 
     stream.send({ event: 'step', step: 'copy', text: 'Storing the image' });

@@ -15,7 +15,7 @@ import { tagOf } from '../deploy/registry';
 import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../protocol/rules';
 import { scaleWithoutPause } from './pause';
 import { lastPushOf, pushOfImage } from './pushedCommits';
-import { parseAppJson } from '../jobs/definitions/appJson';
+import type { AppJson } from '../jobs/definitions/appJson';
 
 function findPort({ Config }: Image, exposedPort: number | undefined): number | undefined {
   const named = Config.Env.find((entry) => entry.startsWith('PORT='))?.slice('PORT='.length);
@@ -43,8 +43,9 @@ export function withCommands(source: Source, { Config }: Image, app: Pick<AppRec
 
 export function describeBuild(
   image: Image,
-  { procfile, exposedPort, appJson = '' }: Source,
+  { procfile, exposedPort }: Source,
   givenPort?: number,
+  jobs: AppJson['jobs'] = [],
 ): { build: Build; warnings: string[] } {
   const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
   const port = givenPort ?? findPort(image, exposedPort);
@@ -55,7 +56,7 @@ export function describeBuild(
   const commands: Build['commands'] = { ...(isWeb && { web: null }), ...listed };
   if (Object.keys(commands).length === 0)
     throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
-  const { jobs, warnings } = parseAppJson(appJson);
+  const warnings: string[] = [];
   if (port === undefined && 'web' in commands)
     warnings.push(
       `The image does not set a port with EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless you set it in the app's configuration.`,

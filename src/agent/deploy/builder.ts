@@ -23,8 +23,6 @@ import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
-import { readAppJson } from '../../core/deploy/pack/packFolder';
-import { folderReader } from '../../adapters/folder/folderReader';
 import { fallBackTo } from '../system/unexpected';
 import { withSourceVersion } from './sourceVersion';
 
@@ -40,7 +38,6 @@ export const stagedName = (id: string): string => `${STAGING}:${id}`;
 /** What a deploy knows in addition to the image. */
 export interface Source {
   readonly procfile: Procfile | undefined;
-  readonly appJson?: string;
   readonly exposedPort?: number | undefined;
   readonly publicHashes?: BuildInputs['publicHashes'];
 }
@@ -85,7 +82,7 @@ export class Builder {
   async build(
     stream: Stream,
     id: string,
-    { app, logins = [], appJson, commit }: Input<'deployArchive'>,
+    { app, logins = [], commit }: Input<'deployArchive'>,
     values: AppValues,
     onBase: (digest: string) => void,
   ): Promise<Source> {
@@ -115,7 +112,6 @@ export class Builder {
       );
       return {
         procfile,
-        appJson: appJson ?? (await readAppJson(folderReader, context, '', warn)),
         exposedPort: lastExposedPort(dockerfile),
         publicHashes: inputs.publicHashes,
       };

@@ -17,11 +17,11 @@ describe('app.json', () => {
   });
 
   it('gives no warning if it has no jobs', () => {
-    for (const text of ['', '{"expo": {"cron": 1}}', '{"cron": null}', '{"cron": []}'])
+    for (const text of ['', '{"expo": {"cron": 1}}', '{"cron": null}', '{"cron": []}', '[1 2]'])
       assert.deepEqual(parseAppJson(text), { jobs: [], warnings: [] });
   });
 
-  it('keeps the other jobs, and names the line of a job that is wrong', () => {
+  it('is refused with the line of a job that is wrong', () => {
     const schedules = [
       '',
       5,
@@ -38,22 +38,18 @@ describe('app.json', () => {
       ...[undefined, ['a'], 'a\0', 'a'.repeat(1_001)].map((command) => ({ ...GOOD, command })),
       ...['true', {}].map((maintenance) => ({ ...GOOD, maintenance })),
       null,
-    ]) {
-      const { jobs, warnings } = parseList(GOOD, entry);
-      assert.deepEqual(jobs, [JOB]);
-      assert.match(warnings.join('\n'), /^app\.json, line 3: This job is not scheduled\..*$/);
-    }
+    ])
+      assert.throws(() => parseList(GOOD, entry), /app\.json, line 3: This job can't be scheduled\./);
   });
 
-  it('warns of what it cannot read or does not follow', () => {
-    assert.match(parseAppJson('{\n"a": 1\n"b": 2}').warnings.join(), /line 3: .*comma expected/);
-    assert.match(parseAppJson('{\n"cron": {}}').warnings.join(), /line 2: "cron" is not a list/);
-    assert.match(parseAppJson('['.repeat(200_000)).warnings.join(), /no jobs are scheduled/);
+  it('is refused if jobs would be lost, and warns of fields that it does not follow', () => {
+    assert.throws(() => parseAppJson('{\n"a": 1\n"cron": []}'), /line 3: .*comma expected/);
+    assert.throws(() => parseAppJson('{\n"cron": {}}'), /line 2: "cron" is not a list/);
+    assert.throws(() => parseAppJson(`{"cron": ${'['.repeat(200_000)}`), /nested too deeply/);
     assert.match(parseList({ ...GOOD, timezone: 'CET' }).warnings.join(), /no field "timezone"/);
     assert.match(parseList({ ...GOOD, concurrency_policy: 'allow' }).warnings.join(), /always waits/);
-    const { jobs, warnings } = parseList(...Array.from({ length: 21 }, (_, n) => ({ ...GOOD, command: `job ${n}` })));
-    assert.equal(jobs.length, 20);
-    assert.match(warnings.join(), /line 22: The limit is 20/);
+    const tooMany = Array.from({ length: 21 }, (_, n) => ({ ...GOOD, command: `job ${n}` }));
+    assert.throws(() => parseList(...tooMany), /line 22: The limit is 20/);
   });
 
   it('makes one job of entries with the same command, and leaves out paused schedules', () => {

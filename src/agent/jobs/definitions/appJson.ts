@@ -1,15 +1,23 @@
-/** Reads the `cron` list of app.json. Other tools use the same file name, so nothing in the file can fail a deploy. */
+/** Reads the `cron` list of app.json. A mistake stops the release, because the app would otherwise lose jobs that run now. */
 import { parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
 import { quoted } from '../../../core/model/nameRules';
 import type { JobDefinition } from '../../../protocol/jobs';
 import { commandProblem, LIMITS } from '../../../protocol/rules';
+import { AgentError } from '../../errors';
 import { scheduleProblem } from './schedule';
 import { reportIfUnexpected } from '../../system/unexpected';
 
 const FIELDS = ['command', 'schedule', 'maintenance', 'concurrency_policy'];
 const MAX_WARNINGS = 10;
 
-type Warn = (place: { readonly offset: number }, text: string) => void;
+interface Place {
+  readonly offset: number;
+}
+
+interface Report {
+  readonly warn: (place: Place, text: string) => void;
+  readonly refuse: (place: Place, text: string) => never;
+}
 
 /** As in Dokku, the case of a key is ignored, the last of two equal keys counts, and null is the same as no value. */
 function fieldsOf({ type, children = [] }: Node): Map<string, Node> {
@@ -21,7 +29,7 @@ function fieldsOf({ type, children = [] }: Node): Map<string, Node> {
 
 const textOf = (node: Node | undefined): string => (typeof node?.value === 'string' ? node.value.trim() : '');
 
-function readEntry(entry: Node, warn: Warn): Omit<JobDefinition, 'name'> | undefined {
+function readEntry(entry: Node, { warn, refuse }: Report): Omit<JobDefinition, 'name'> {
   const fields = fieldsOf(entry);
   const command = textOf(fields.get('command'));
   const schedule = textOf(fields.get('schedule')).replace(/\s+/g, ' ');
@@ -31,11 +39,8 @@ function readEntry(entry: Node, warn: Warn): Omit<JobDefinition, 'name'> | undef
     schedule: schedule === '' ? 'It needs a "schedule" string.' : scheduleProblem(schedule),
     maintenance: typeof isPaused === 'boolean' ? undefined : '"maintenance" must be true or false.',
   };
-  for (const [name, problem] of Object.entries(problems)) {
-    if (problem === undefined) continue;
-    warn(fields.get(name) ?? entry, `This job is not scheduled. ${problem}`);
-    return undefined;
-  }
+  for (const [name, problem] of Object.entries(problems))
+    if (problem !== undefined) refuse(fields.get(name) ?? entry, `This job can't be scheduled. ${problem}`);
   for (const [name, value] of fields) {
     if (!FIELDS.includes(name)) warn(value, `A job has no field ${quoted(name)}, so it is ignored.`);
     if (name === 'concurrency_policy' && value.value !== 'forbid')
@@ -44,41 +49,51 @@ function readEntry(entry: Node, warn: Warn): Omit<JobDefinition, 'name'> | undef
   return { command, schedules: isPaused === true ? [] : [schedule] };
 }
 
-function readList(text: string, warn: Warn): Node[] {
+function readList(text: string, { refuse }: Report): Node[] {
   const errors: ParseError[] = [];
   let root: Node | undefined;
   try {
     root = parseTree(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
   } catch (error) {
     if (!(error instanceof RangeError)) reportIfUnexpected(error);
-    warn({ offset: 0 }, 'The JSON is nested too deeply, so no jobs are scheduled.');
+    refuse({ offset: 0 }, 'The JSON is nested too deeply.');
   }
   const [error] = errors;
   if (error !== undefined) {
     const reason = printParseErrorCode(error.error).replace(/\B[A-Z]/g, ' $&');
-    warn(error, `This is not valid JSON (${reason.toLowerCase()}), so no jobs are scheduled.`);
-    return [];
+    refuse(error, `This is not valid JSON (${reason.toLowerCase()}).`);
   }
-  if (root !== undefined && root.type !== 'object') warn(root, 'This is not a JSON object, so no jobs are scheduled.');
+  if (root !== undefined && root.type !== 'object') refuse(root, 'This is not a JSON object.');
   const list = root && fieldsOf(root).get('cron');
   if (list === undefined || list.type === 'array') return list?.children ?? [];
-  warn(list, '"cron" is not a list, so no jobs are scheduled. Put the jobs in square brackets.');
-  return [];
+  return refuse(list, '"cron" is not a list. Put the jobs in square brackets.');
 }
 
-export function parseAppJson(text: string): { jobs: JobDefinition[]; warnings: string[] } {
+export interface AppJson {
+  readonly jobs: JobDefinition[];
+  readonly warnings: string[];
+}
+
+/** @throws AgentError invalidInput */
+export function parseAppJson(text: string): AppJson {
   const warnings: string[] = [];
-  const warn: Warn = ({ offset }, problem) => {
-    if (warnings.length < MAX_WARNINGS)
-      warnings.push(`app.json, line ${text.slice(0, offset).split(/\r\n?|\n/).length}: ${problem}`);
+  const describe = ({ offset }: Place, problem: string): string =>
+    `app.json, line ${text.slice(0, offset).split(/\r\n?|\n/).length}: ${problem}`;
+  const report: Report = {
+    warn(place, problem) {
+      if (warnings.length < MAX_WARNINGS) warnings.push(describe(place, problem));
+    },
+    refuse(place, problem) {
+      throw new AgentError('invalidInput', `${describe(place, problem)} Nothing was built. Correct the file.`);
+    },
   };
-  const entries = readList(text, warn);
+  // Other tools use the same file name.
+  const entries = /cron/i.test(text) ? readList(text, report) : [];
   const excess = entries[LIMITS.jobs];
-  if (excess !== undefined) warn(excess, `The limit is ${LIMITS.jobs} jobs, so the rest of the list is not scheduled.`);
+  if (excess !== undefined) report.refuse(excess, `The limit is ${LIMITS.jobs} jobs.`);
   const jobs: JobDefinition[] = [];
-  for (const [index, entry] of entries.slice(0, LIMITS.jobs).entries()) {
-    const job = readEntry(entry, warn);
-    if (job === undefined) continue;
+  for (const [index, entry] of entries.entries()) {
+    const job = readEntry(entry, report);
     const same = jobs.find(({ command }) => command === job.command);
     if (same === undefined) jobs.push({ name: `cron.${index + 1}`, ...job });
     else same.schedules = [...new Set([...same.schedules, ...job.schedules])];

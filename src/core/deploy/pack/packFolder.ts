@@ -44,22 +44,14 @@ interface Folder {
 }
 
 /** As in Dokku, .dockerignore does not hide the file. In a monorepo, each app.json belongs to the Dockerfile beside it. */
-export async function readAppJson(
-  folders: FolderReader,
-  folder: string,
-  place: string,
-  warn: (text: string) => void,
-): Promise<string> {
-  try {
-    let text = await folders.readText(folder, `${place}app.json`);
-    if (place !== '' && !(await folders.list(folder, '.')).some((name) => name.toLowerCase() === 'dockerfile'))
-      text ??= await folders.readText(folder, 'app.json');
-    if (Buffer.byteLength(text ?? '') <= APP_LIMITS.textFileBytes) return text ?? '';
-    warn(`app.json is larger than ${APP_LIMITS.textFileBytes} bytes, so no jobs are scheduled.`);
-  } catch (error) {
-    warn(`app.json can't be read, so no jobs are scheduled. ${messageOf(error)}`);
-  }
-  return '';
+async function readAppJson(folders: FolderReader, folder: string, place: string): Promise<string> {
+  let text = await folders.readText(folder, `${place}app.json`);
+  if (place !== '' && !(await folders.list(folder, '.')).some((name) => name.toLowerCase() === 'dockerfile'))
+    text ??= await folders.readText(folder, 'app.json');
+  if (Buffer.byteLength(text ?? '') <= APP_LIMITS.textFileBytes) return text ?? '';
+  throw invalidInput(
+    `app.json is larger than ${APP_LIMITS.textFileBytes} bytes, so its scheduled jobs can't be read. Make it smaller, or give it another name.`,
+  );
 }
 
 async function hashSchema(project: Project, code: Code): Promise<string | undefined> {
@@ -131,7 +123,7 @@ export async function packFolder(
     );
   const stickyLibrary = findPackage(code, STICKY)?.sign;
   const uploads = findBucketClient(code) === undefined ? findUploads(code, ask)?.sign : undefined;
-  const appJson = await readAppJson(folders, folder, place, warn);
+  const appJson = await readAppJson(folders, folder, place);
   // The built image does not distinguish its own EXPOSE from that of its base image.
   return {
     packed,

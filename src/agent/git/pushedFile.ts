@@ -1,4 +1,6 @@
 /** Applies the deis.jsonc of a pushed commit. The hook only passes its text on, because it must not see the app's values. */
+import type { NamedApp } from '../../core/deploy/file/appFile';
+import type { LiveApp } from '../../core/deploy/file/fields';
 import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';
 import { fillIn } from '../../core/deploy/file/references';
@@ -12,30 +14,45 @@ import type { Change } from '../apps/change';
 import { findPlan } from '../apps/keptPlans';
 import { stoppedTypesOf } from '../apps/releases';
 import { urlsOf } from '../cluster/databaseLinks';
-import { settingsOf, type State } from '../cluster/records';
+import { readRelease, settingsOf, type AppRecord, type ReleaseData, type State } from '../cluster/records';
+import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { mainAddressOf } from './addresses';
 
-function decide(state: State, { old, data }: Change, text: string) {
+function liveOf(state: State, app: AppRecord, { build, config }: ReleaseData): LiveApp {
+  return {
+    isReleased: build !== undefined,
+    config,
+    settings: settingsOf(app),
+    isBehindPath: publicPathsTo(app.name, state.apps).length > 0,
+    scale: app.scale,
+    stopped: stoppedTypesOf(app, build?.record),
+    databases: [...urlsOf(app).keys()],
+    hasRedis: app.redis?.url !== undefined,
+    uploads: app.folder?.path,
+    record: build?.record,
+  };
+}
+
+async function readFronts(state: State, target: string, apps: readonly NamedApp[]) {
+  const fronts = [];
+  for (const app of state.apps) {
+    const declared = apps.find(({ name }) => name === app.name);
+    const { isPrivate, paths } = settingsOf(app);
+    if (declared !== undefined && !isPrivate && paths.some((path) => path.app === target))
+      fronts.push({ declared, live: liveOf(state, app, await patiently(() => readRelease(app.releases[0]))) });
+  }
+  return fronts;
+}
+
+async function decide(state: State, { old, data }: Change, text: string) {
   const file = parseAppFile(text);
   const plan = findPlan(state, old.name);
   const apps = nameAppsAround(file, old.name, plan?.app);
   const app = apps.find(({ name }) => name === old.name);
   if (app === undefined) throw new Error(`The file has no app for ${old.name}.`);
-  const record = data.build?.record;
-  const live = {
-    isReleased: data.build !== undefined,
-    config: data.config,
-    settings: settingsOf(old),
-    isBehindPath: publicPathsTo(old.name, state.apps).length > 0,
-    scale: old.scale,
-    stopped: stoppedTypesOf(old, record),
-    databases: [...urlsOf(old).keys()],
-    hasRedis: old.redis?.url !== undefined,
-    uploads: old.folder?.path,
-    record,
-  };
+  const live = liveOf(state, old, data);
   refuseNewOrder(file, app, live, plan);
   const internalNames = state.apps.map((each) => [each.name, settingsOf(each).internalName] as const);
   const own = findOwnerOfName(app, internalNames) === undefined ? app : { ...app, internalName: undefined };
@@ -46,13 +63,14 @@ function decide(state: State, { old, data }: Change, text: string) {
       : { name, exists: state.apps.some((each) => each.name === name) },
   );
   const addresses = apps.map((each) => ({ ...each, url: mainAddressOf(state, each) }));
-  return decidePush({ declared: own, named: apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
+  const fronts = await readFronts(state, old.name, apps);
+  return decidePush({ fronts, declared: own, named: apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
 }
 
 /** Call it with the app's lock, before the build. @throws AgentError invalidInput */
-export function changesOfPush(stream: Stream, state: State, change: Change, text: string): AppChanges {
+export async function changesOfPush(stream: Stream, state: State, change: Change, text: string): Promise<AppChanges> {
   try {
-    const { changes, applied, warnings } = decide(state, change, text);
+    const { changes, applied, warnings } = await decide(state, change, text);
     checkNewValues(stream, change.old, change.data, changes.values);
     for (const line of applied) stream.send({ event: 'output', text: `From deis.jsonc: ${line}.` });
     for (const line of warnings) stream.send({ event: 'warning', text: line });

@@ -112,5 +112,9 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
 export const allHosts = (state: State): string[] => planRoutes(state, []).routes.flatMap(({ hosts }) => hosts);
 
 /** The primary domain of a paused app still leads to the old cluster, so a redirect would send those who check the app to production. */
-export const settingsForRouters = (app: Pick<AppRecord, 'settings' | 'pause'>): AppSettings =>
-  app.pause === undefined ? settingsOf(app) : { ...settingsOf(app), primaryDomain: null };
+export const settingsForRouters = (app: Pick<AppRecord, 'settings' | 'pause'>): AppSettings => ({
+  ...settingsOf(app),
+  // Routers don't use this setting, but it is a part of `routedSettings`, where agents of protocol 9 have this default.
+  refuseStalePushes: app.settings?.refuseStalePushes ?? false,
+  ...(app.pause !== undefined && { primaryDomain: null }),
+});

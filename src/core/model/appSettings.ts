@@ -37,7 +37,7 @@ export const DEFAULT_SETTINGS: AppSettings = {
   stickySessions: false,
   compression: false,
   primaryDomain: null,
-  refuseStalePushes: false,
+  refuseStalePushes: true,
   isPrivate: false,
   commands: [],
   internalName: null,

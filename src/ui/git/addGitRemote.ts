@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
 import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/gitAddress';
 import { suggestAppName } from '../../core/model/appRules';
-import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { askForAppName } from '../apps/askForAppName';
@@ -41,8 +41,7 @@ export const addGitRemote: Command = async (services, call) => {
     core.git.addRemote(cluster.id, plan, { ...key, mayOperate: right.mayOperate }, context),
   );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
-  const notes = (await refuseStalePushes(core, cluster, plan)) + right.note;
-  void showNextStep(cluster, plan, { ...key, ...right }, added, notes);
+  void showNextStep(cluster, plan, { ...key, ...right }, added, right.note);
   return undefined;
 };
 
@@ -113,23 +112,6 @@ async function askForApp(
   return await askForAppName({ rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken });
 }
 
-/** Resolves with what to tell the user. The remote works without the setting, which older agents lack. */
-async function refuseStalePushes(
-  { apps }: Operator,
-  { id, name }: ClusterSnapshot,
-  { app }: RemotePlan,
-): Promise<string> {
-  try {
-    await withProgress(`Changing the settings of ${app} on ${name}`, (context) =>
-      apps.setSettings(id, app, { refuseStalePushes: true }, context),
-    );
-    return 'A push that lacks the last pushed commit is now refused unless it has "-o force". You can turn that off in App Settings.';
-  } catch (error) {
-    const cause = isCancelled(error) ? '' : ` ${messageOf(error)}`;
-    return `A stale branch can replace a newer release until you turn on "Refuse stale pushes" in App Settings.${cause}`;
-  }
-}
-
 async function showNextStep(
   cluster: ClusterSnapshot,
   { app }: RemotePlan,
@@ -141,7 +123,7 @@ async function showNextStep(
     isOffered === false && file !== undefined
       ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
       : '';
-  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual} ${notes}`;
+  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual}${notes}`;
   if (isPortOpen) {
     const copies = { 'Copy Command': command, ...(mayOperate === true && copyOfAlias(alias)) };
     await offerCopies(`The remote is set. ${next}`, copies);

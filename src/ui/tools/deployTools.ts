@@ -1,4 +1,5 @@
 /** The tools that plan and deploy a folder. */
+import { orderFor } from '../calls/keepData';
 import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
@@ -130,10 +131,11 @@ export const deploy: Tool = async (call) => {
   const obstacle = findObstacle(made, call.mayAsk);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
+  const losses = await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made));
   const start = async () => {
     const deployed = (await deployForProgram(
       call.services,
-      { by: 'program', args: readArguments({ ...where, plan: true }) },
+      { by: 'program', args: readArguments({ ...where, ...orderFor(losses), plan: true }) },
       call.mayAsk ? (secrets) => askForSecrets(found, secrets, hidden) : undefined,
     )) as Deployed;
     return {
@@ -157,7 +159,7 @@ export const deploy: Tool = async (call) => {
         ? 'This folder takes the place of the release that runs now.'
         : `This is its first release, so the cluster sets up the following.${'file' in made ? '' : ' Each app is public unless it is called private.'}`,
       lines: [`Folder: ${where.folder}`, ...steps, ...('file' in made ? made.warnings : []), ...shortened(dropped)],
-      losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
+      losses,
     },
     run: () =>
       hidingValues(found, call.signal, start, {

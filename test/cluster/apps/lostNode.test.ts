@@ -21,7 +21,6 @@ it('An app is changed while the leader is off', { timeout: 600_000 }, async (t) 
     (await askAgent(cluster, node.name, 'apps', {})).apps.find(({ name }) => name === app)?.processes ?? [];
   const { folder, key, git, commit, addRemote } = await createRepository(cluster, app);
   await addRemote();
-  await cluster.apps.setSettings(id, app, { refuseStalePushes: true }, context);
   await commit('one');
   assert.match(await git('push', remoteAt(leader, app), 'main'), /Released v1/);
   await containers.power(leader.id, 'power_off');

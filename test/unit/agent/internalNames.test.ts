@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { addNames } from '../../../src/agent/router/internalNames';
-import { routedSettings } from '../../../src/agent/router/routes';
+import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
 import { DEFAULT_SETTINGS } from '../../../src/core/model/appSettings';
 
 describe('Internal names', () => {
@@ -24,7 +24,7 @@ describe('Internal names', () => {
 
   it("leave a public app's settings as an agent of version 0.3.0 reports them", () => {
     assert.equal(
-      routedSettings(DEFAULT_SETTINGS),
+      routedSettings(settingsForRouters({})),
       '{"memoryMb":null,"healthCheck":"image","buildValues":[],"stickySessions":false,"compression":false,"primaryDomain":null,"refuseStalePushes":false}',
     );
     assert.notEqual(routedSettings({ ...DEFAULT_SETTINGS, isPrivate: true }), routedSettings(DEFAULT_SETTINGS));

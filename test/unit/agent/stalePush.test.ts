@@ -19,9 +19,9 @@ const check = (app: AppRecord, ancestors: string[], more = {}): string =>
   checkPush(app, { head: { id: '' }, ancestors, isShallow: false, isForced: false, ...more }) ?? 'fine';
 
 describe('A push that lacks the last pushed commit', () => {
-  it('is warned of, and with the setting needs -o force, unless it is shallow', () => {
-    const app = pushed(NEW, A);
-    const strict = { ...app, settings: { refuseStalePushes: true } };
+  it('needs -o force unless it is shallow, and is only warned of if the setting is off', () => {
+    const strict = pushed(NEW, A);
+    const app = { ...strict, settings: { refuseStalePushes: false } };
     assert.match(check(app, []), /does not contain commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
     assert.throws(() => check(strict, []), /-o force/);
     assert.equal(check(strict, [], { isForced: true }), check(app, []));

@@ -16,7 +16,6 @@ async function team(t: TestContext, place = '') {
   const first = ann.commit({ [`${place}Dockerfile`]: Dockerfile, [`${place}code`]: 'first' });
   bob.git('pull', ann.folder);
   await ann.deploy(place, answering('Deploy'));
-  await cluster.onAgent(() => updateApp('shop', (app) => ({ ...app, settings: { refuseStalePushes: true } })));
   const summary = () => cluster.record('shop').releases[0]?.summary;
   return { cluster, ann, bob, first, summary, live: () => cluster.running('shop')?.code };
 }

@@ -1,6 +1,5 @@
 /** Pushes to an app that refuses stale ones, as Add Git Remote leaves it. */
 import assert from 'node:assert/strict';
-import { updateApp, withSettings } from '../../../src/agent/cluster/records';
 import { answering, type Computer } from '../deploys/computer';
 import { APP } from './projects';
 import type { Case, Trial } from './trial';
@@ -15,7 +14,6 @@ const pushAfter = (name: string, prepare: (computer: Computer) => Promise<void>)
     const computer = trial.cluster.addComputer();
     computer.commit({ Dockerfile, code: 'first' });
     await computer.deployAsProgram(APP);
-    await memory.onAgent(() => updateApp(APP, (app) => withSettings(app, { refuseStalePushes: true })));
     await computer.pushCommit(APP, 'HEAD');
     await prepare(computer);
     const lookAtCode = () => ({ [`${APP} code`]: memory.running(APP)?.code ?? '' });

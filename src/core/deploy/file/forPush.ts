@@ -2,19 +2,25 @@
 import { APP_FILE, type FieldKind } from '../../model/appFile';
 import { refuse } from '../../model/appRules';
 import type { AppChanges } from '../../ports/apps';
+import type { NamedApp } from './appFile';
 import { changesOf } from './changes';
 import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
 import type { LiveApp } from './fields';
-import { exposedBy, replacesData, startsWebByDefault } from './risks';
+import { closedBy, exposedBy, replacesData, startsWebByDefault } from './risks';
 import { mayHaveMoved } from './stranded';
 
 /** A git key can already replace the code, which can do all that these do. */
 const APPLIED: readonly FieldKind[] = ['value', 'buildValue', 'command', 'count', 'stop', 'health', 'init'];
 const STORES: readonly FieldKind[] = ['database', 'vector', 'redis', 'uploads'];
 
-function needsWindow(app: string, difference: Difference): boolean {
+/** An app that Create App has made is public, and its first release must not be. */
+const hidesNewApp = ({ isReleased }: LiveApp, { kind, wanted }: Difference): boolean =>
+  kind === 'public' && wanted === 'false' && !isReleased;
+
+function needsWindow(app: string, live: LiveApp, difference: Difference): boolean {
   const { kind, text, verdict } = difference;
+  if (closedBy(app, difference) !== undefined) return verdict !== 'change' || !hidesNewApp(live, difference);
   if (verdict !== 'change') return false;
   if (kind === 'secret') return text !== 'optional';
   return STORES.includes(kind) || exposedBy(app, difference) !== undefined || replacesData(difference);
@@ -24,39 +30,49 @@ interface Pushed extends FileSide {
   readonly live: LiveApp;
   /** The apps of the file that the cluster does not know as a part of this site. */
   readonly newApps: readonly { readonly name: string; readonly exists: boolean }[];
+  /** The other apps of the file whose paths lead to this one. */
+  readonly fronts: readonly { readonly declared: NamedApp; readonly live: LiveApp }[];
 }
 
-function refuseNeeds({ declared, newApps }: Pushed, differences: readonly Difference[]): void {
-  const needed = differences.filter((each) => needsWindow(declared.name, each));
+/** The changes of other apps that would close a door to the pushed one. */
+const describeDoorsInFront = ({ declared, named, fillIn, fronts }: Pushed): string[] =>
+  fronts.flatMap((front) =>
+    compareApp({ declared: front.declared, named, fillIn }, front.live)
+      .filter((each) => [declared.name, front.declared.name].includes(closedBy(front.declared.name, each) ?? ''))
+      .map((each) => `${front.declared.name}: ${describeChange(each)}`),
+  );
+
+function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
+  const { declared, live, newApps } = pushed;
+  const needed = differences.filter((each) => needsWindow(declared.name, live, each));
+  const values = needed.filter(({ kind, text }) => kind === 'secret' && text === 'ask');
   const needs = [
     ...newApps.map(({ name, exists }) =>
       exists ? `Add the existing app ${name} to the site, which no deploy has completed` : `Create the app ${name}`,
     ),
     ...needed.map(describeChange),
+    ...describeDoorsInFront(pushed),
   ];
   if (needs.length === 0) return;
-  const lacksOnlyValues = newApps.length === 0 && needed.every(({ kind, text }) => kind === 'secret' && text === 'ask');
-  const advice = lacksOnlyValues
-    ? 'Set each value with Set App Configuration, then push again.'
-    : 'Run Deploy This Folder in VS Code once. After that, pushes work again.';
+  const advice =
+    values.length === needs.length
+      ? 'Set each value with Set App Configuration, then push again.'
+      : 'Run Deploy This Folder in VS Code once. After that, pushes work again.';
   refuse(
     `Nothing was built, because ${APP_FILE} asks for changes that a push can't make: ${needs.join('; ')}. ${advice}`,
   );
 }
 
-/** @throws ClusterError invalidInput if the code would run without something that the file says it needs */
+/** @throws ClusterError invalidInput if the code would run without something that the file says it needs, or behind a door that the file has closed */
 export function decidePush(pushed: Pushed) {
   const { declared: app, live } = pushed;
   const differences = compareApp(pushed, live);
   refuseNeeds(pushed, differences);
-  // An app that Create App has made is public, and its first release must not be.
-  const isHidden = ({ kind, wanted }: Difference): boolean =>
-    kind === 'public' && wanted === 'false' && !live.isReleased;
   const open = differences.filter(({ verdict }) => verdict !== 'left');
   const applied = open.filter(
     (each) =>
       each.verdict === 'change' &&
-      (APPLIED.includes(each.kind) || isHidden(each)) &&
+      (APPLIED.includes(each.kind) || hidesNewApp(live, each)) &&
       !startsWebByDefault(app, live, each),
   );
   const postponed = open.filter((each) => !applied.includes(each));

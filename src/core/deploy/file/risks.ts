@@ -12,6 +12,14 @@ export function exposedBy(app: string, { kind, name, wanted, live }: Difference)
   return kind === 'path' && wanted !== undefined ? pathOf(name, wanted).app : undefined;
 }
 
+/** The app that browsers can no longer reach in some way after this change of `app`, if there is one. */
+export function closedBy(app: string, { kind, name, wanted, live }: Difference): string | undefined {
+  if (kind === 'public') return wanted === 'false' ? app : undefined;
+  if (kind !== 'path' || live === undefined) return undefined;
+  const target = pathOf(name, live).app;
+  return wanted !== undefined && pathOf(name, wanted).app === target ? undefined : target;
+}
+
 /** Whether an app that visitors reach would get web processes only because the file no longer has their number. */
 export const startsWebByDefault = (
   declared: AppKeys,

@@ -13,7 +13,7 @@ import { refuseWithoutSiblings } from '../guess/facts/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicValues';
 import { findUnfetchedFiles } from '../source/unfetchedFiles';
 import { APP_LIMITS, refuse } from '../../model/appRules';
-import { messageOf } from '../../model/errors';
+import { invalidInput } from '../../model/errors';
 import { USE_POSTGRES } from '../../model/folders';
 import { joinNames } from '../../model/format';
 import type { FolderReader, GitClient } from '../../ports/programs';

@@ -65,15 +65,6 @@ async function buildAsBefore(
     : await followOrigin(folders, source, currentBuild(planned, origin));
 }
 
-/** What a deploy without its plan builds of a folder. An app that has no plan gets what the caller says. */
-export const findBuild = async (
-  run: PlatformRun,
-  folders: FolderReader,
-  app: string,
-  source: FolderSource,
-): Promise<FollowedOrigin> =>
-  await buildAsBefore(folders, source, (await run.platform.deployer.readOrigin?.(run, app)) ?? {});
-
 /** @throws ClusterError invalidInput if the app would be built from something that the caller has not named */
 async function settleOrigin(
   kept: KeptOrigin | undefined,

@@ -27,7 +27,7 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
       'requirements.txt': 'streamlit',
       'app.json': `{"cron": [
         {"command": "echo $VITE_A at $DEIS_DUE_AT", "schedule": "* * * * *"},
-        {"command": "true", "schedule": "nightly"}]}`,
+        {"command": "true", "schedule": "@yearly", "timezone": "CET"}]}`,
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
     await commit(
@@ -87,9 +87,7 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     assert.equal(await visit(address), '200 tagged');
   });
 
-  await t.test('needs -o force if it lacks the last pushed commit, once the app has that setting', async (each) => {
-    await apps.setSettings(id, 'pushed', { refuseStalePushes: true }, context);
-    each.after(() => apps.setSettings(id, 'pushed', { refuseStalePushes: false }, context));
+  await t.test('needs -o force if it lacks the last pushed commit', async () => {
     const [other = ''] = (await git('commit-tree', '-m', 'other', 'HEAD^{tree}')).split('\n');
     const pushStale = (option: string) => git('push', option, remote, `${other}:refs/heads/main`);
     assert.match(await pushStale('--force'), /pushed as v3.*-o force[^]*exit 1$/);

@@ -60,7 +60,7 @@ export function createCloud(parts: CloudParts): Cloud {
   const images = new Images(store, catalogue, timeline, billing, (id) => parts.disks.remove(id));
   const diskImages = new DiskImages({ store, timeline, billing, images });
   const imageActions = new ImageActions({ store, timeline, catalogue, billing, images });
-  const keys = new Keys(store);
+  const keys = new Keys(store, timeline);
   const tags = new Tags(store);
   const vpcs = new Vpcs(store, random, catalogue.name === '2016' ? 16 : 20);
   const projects = new Projects(store, random);

@@ -36,6 +36,8 @@ export interface KeyRecord {
   name: string;
   readonly publicKey: string;
   readonly fingerprint: string;
+  /** Absent in states of earlier versions. */
+  readonly createdAt?: number;
 }
 
 export interface ActionRecord {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import {
+  knowsKey,
   at,
   createActive,
   dropletRequest,
@@ -97,6 +98,7 @@ describe('the small print of DigitalOcean’s API', () => {
     const image = Number(await importImage({ distribution: 'CoreOS' }));
     await settled(String(image));
     const key = at((await post('account/keys', { name: 'k', public_key: PUBLIC_KEY })).json, 'ssh_key.id');
+    await until(() => practice.call('GET', `/v2/account/keys/${String(key)}`), knowsKey);
     const ask = (more: object): Promise<Answer> =>
       post('droplets', dropletRequest(['own'], { size: SIZE, image, ssh_keys: [key], monitoring: true, ...more }));
     const keyless = await ask({ ssh_keys: [] });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import {
+  knowsKey,
   at,
   createActive,
   dropletRequest,
@@ -38,6 +39,7 @@ describe('things in the practice cloud’s API', () => {
     const renamed = await practice.call('PUT', `/v2/account/keys/${id}`, { body: { name: 'other' } });
 
     assert.match(fingerprint, /^[0-9a-f:]{47}$/);
+    await until(() => get(`/v2/account/keys/${id}`), knowsKey);
     for (const reference of [id, fingerprint]) {
       assert.deepEqual(at((await get(`/v2/account/keys/${reference}`)).json, 'ssh_key'), at(renamed.json, 'ssh_key'));
       assert.equal((await get(`/v2/account/keys/${reference}`, SECOND)).status, 404);
@@ -47,6 +49,22 @@ describe('things in the practice cloud’s API', () => {
     assert.equal(broken.status, 422);
     assert.equal((await practice.call('DELETE', `/v2/account/keys/${fingerprint}`)).status, 204);
     assert.equal((await practice.call('DELETE', `/v2/account/keys/${id}`)).status, 404);
+  });
+
+  it('A new SSH key can at first be neither read nor used for a droplet', async () => {
+    const slow = await startPractice('--speed', '0.1');
+    try {
+      const { json } = await slow.call('POST', '/v2/account/keys', { body: { name: 'new', public_key: PUBLIC_KEY } });
+      const id = at(json, 'ssh_key.id');
+      const read = () => slow.call('GET', `/v2/account/keys/${String(id)}`);
+      const create = () => slow.call('POST', '/v2/droplets', { body: dropletRequest(['early'], { ssh_keys: [id] }) });
+      assert.deepEqual([(await read()).status, (await create()).status], [404, 422]);
+
+      await slow.call('PUT', '/practice/speed', { body: { speed: 'max' } });
+      assert.deepEqual([(await until(create, knowsKey)).status, (await read()).status], [202, 200]);
+    } finally {
+      await slow.kill();
+    }
   });
 
   it('Images are found by slug and by id, and only its owner can list and delete an imported one', async () => {

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import {
+  knowsKey,
   at,
   createActive,
   dropletRequest,
@@ -102,6 +103,7 @@ describe('tokens and accounts of the practice cloud', () => {
     const rule = { protocol: 'tcp', ports: '80', sources: { addresses: ['0.0.0.0/0'] } };
     const firewall = await made('firewalls', { name: 'mine', inbound_rules: [rule] }, 'firewall.id');
     const key = await made('account/keys', { name: 'mine', public_key: PUBLIC_KEY }, 'ssh_key.id');
+    await until(() => ask('one-all', 'GET', `account/keys/${key}`), knowsKey);
     await ask('one-all', 'POST', 'domains', { name: 'mine.example.com' });
     const paths = [
       `droplets/${id}`,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { refusals, ROOT, unknownKeys } from './goStructs';
-import { at, createActive, PUBLIC_KEY, startPractice, until, type Answer, type Practice } from './support';
+import { at, createActive, knowsKey, PUBLIC_KEY, startPractice, until, type Answer, type Practice } from './support';
 
 const NUMBERS = { priority: 0, weight: 0, flags: 0 };
 
@@ -76,6 +76,7 @@ describe('the practice cloud’s replies in the structs of DigitalOcean’s Go l
   it('Replies about keys, tags and droplets fit the structs of DigitalOcean’s Go library', async () => {
     const key = await expect(201, 'POST', '/v2/account/keys', { name: 'deis', public_key: `${PUBLIC_KEY}\n` });
     const fingerprint = String(at(key, 'ssh_key.fingerprint'));
+    await until(() => practice.call('GET', `/v2/account/keys/${fingerprint}`), knowsKey);
     await expect(200, 'GET', `/v2/account/keys/${String(at(key, 'ssh_key.id'))}`);
     await expect(200, 'PUT', `/v2/account/keys/${fingerprint}`, { name: 'renamed' });
     await expect(201, 'POST', '/v2/tags', { name: 'deis' });

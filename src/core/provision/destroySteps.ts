@@ -10,6 +10,7 @@ import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
+import { findKey } from './newKey';
 import { mayStillAppear } from './machines';
 import { findFirewall } from './firewall';
 import { deleteDnsSteps } from './ownRecords';
@@ -143,7 +144,7 @@ const deleteSshKey = (deletions: Deletions): Step => ({
     // A key that was in the account before is kept.
     return (
       sshKey?.isOurs !== true ||
-      (await isGone(run, await partOf(run.provider, 'sshKeys').getSshKey(sshKey.fingerprint, run.signal)))
+      (await isGone(run, await findKey(run, sshKey.fingerprint)))
     );
   },
   async apply(run) {

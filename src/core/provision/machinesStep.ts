@@ -9,6 +9,7 @@ import { record, type Run, type Step } from '../ports/step';
 import { effect } from './account';
 import { REFUSED } from './deletions';
 import { adoptMachines, deleteDuplicates, findMachines, mayStillAppear } from './machines';
+import { isAboutNewKey, waitForNewKey } from './newKey';
 
 const POLL_MS = 2_000;
 
@@ -29,7 +30,15 @@ export const machinesStep = (spec: ClusterSpec, setup: Pick<PlatformSetup, 'user
     }
     if (names.length > 0) {
       refuseInFormedCluster(run, names);
-      await create(run, names, await setup.userData(run));
+      const userData = await setup.userData(run);
+      const pause = waitForNewKey(run);
+      for (;;) {
+        try {
+          return await create(run, names, userData);
+        } catch (error) {
+          if (!isAboutNewKey(error) || !(await pause())) throw error;
+        }
+      }
     }
   },
 

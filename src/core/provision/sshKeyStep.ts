@@ -7,6 +7,7 @@ import { vendorWord } from '../model/providers';
 import { partOf } from '../ports/cloud';
 import { record, type Run, type Step } from '../ports/step';
 import { effect, ensureSameAccount } from './account';
+import { findKey, isAboutNewKey } from './newKey';
 
 /** Uploads the public key, which the account must have before machines are created with it. */
 export const sshKeyStep: Step = {
@@ -17,7 +18,7 @@ export const sshKeyStep: Step = {
   async observe(run) {
     if (isRevoked(run)) return false;
     const { fingerprint } = await chooseKey(run);
-    const key = await partOf(run.provider, 'sshKeys').getSshKey(fingerprint, run.signal);
+    const key = await findKey(run, fingerprint);
     if (key === undefined) {
       return false;
     }
@@ -31,18 +32,25 @@ export const sshKeyStep: Step = {
       if (await sshKeyStep.observe(run)) return;
     }
     const { fingerprint, publicLine } = await chooseKey(run);
+    const wasOurs = run.journal.data.sshKey?.isOurs === true;
     // Written first: if the reply is lost, the journal still shows that this cluster uploaded the key.
     await record(run, { sshKey: { fingerprint, isOurs: true } });
     const comment = sshKeyName(run.clusterId);
-    const key = await effect(run, (signal) =>
-      partOf(run.provider, 'sshKeys').createSshKey(comment, `${publicLine} ${comment}`, signal),
-    );
-    await adopt(run, key);
+    try {
+      const { id } = await effect(run, (signal) =>
+        partOf(run.provider, 'sshKeys').createSshKey(comment, `${publicLine} ${comment}`, signal),
+      );
+      await record(run, { sshKey: { id, fingerprint, isOurs: true, isPending: true } });
+    } catch (error) {
+      if (!isAboutNewKey(error)) throw error;
+      // An earlier request whose reply was lost has uploaded it, or the user has.
+      await record(run, { sshKey: { fingerprint, isOurs: wasOurs, isPending: true } });
+    }
   },
 
   noEffect: (run) =>
     new ClusterError(
-      `${vendorWord(run.journal.data.spec)} accepted the SSH key but does not list it. Run Resume Setup to try again.`,
+      `${vendorWord(run.journal.data.spec)} accepted the SSH key but does not list it after two minutes. Run Resume Setup to try again.`,
       {
         code: 'badReply',
         remedy: 'resumeSetup',

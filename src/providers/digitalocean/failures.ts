@@ -21,6 +21,8 @@ export interface Request {
 /** Errors before a connection was made, so that the request had no effect. */
 const NEVER_SENT =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH|ERR_TLS_|CERT_|DEPTH_ZERO_|SELF_SIGNED_|UNABLE_TO_)/;
+/** For some seconds after its upload, a key can't be read or used, and can't be uploaded again either. */
+const NEW_KEY = /invalid key identifiers|SSH Key is already in use/i;
 const MAX_MESSAGE_LENGTH = 300;
 
 export class Refusal extends Error {
@@ -131,6 +133,10 @@ function otherStatus(request: Request, reply: RawReply, details: string): Refusa
       ),
       false,
     );
+  }
+  if (reply.status === 422 && NEW_KEY.test(reply.text)) {
+    const message = `DigitalOcean refused ${details}. It may not know the new SSH key yet. Try again in a few minutes.`;
+    return new Refusal(new ClusterError(message, { code: 'cloudRefused', remedy: 'tryAgain', isAboutNewKey: true }), false);
   }
   const sentence = `DigitalOcean refused ${details}. Fix the cause, then try again.`;
   return new Refusal(new ClusterError(sentence, { code: 'cloudRefused' }), false);

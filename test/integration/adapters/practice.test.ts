@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isAboutNewKey } from '../../../src/core/provision/newKey';
 import { generateKeyPairSync } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import ssh2 from 'ssh2';
@@ -116,15 +117,14 @@ function testAdapters(title: string, prepare: () => Promise<Ground>): void {
       const { cloud } = provider;
       const before = await cloud.countMachines();
       const key = await cloud.createSshKey('test', publicLine(privateKey));
-      assert.deepEqual(await cloud.getSshKey(key.fingerprint), key);
+      assert.deepEqual(await until(() => cloud.getSshKey(key.fingerprint)), key);
       await cloud.createTag('deis-cluster:t');
       const request = { names: ['deis-1'], regionSlug: 'nyc3', sizeSlug: '512mb', image: 'coreos-stable' };
-      const [made] = await cloud.createMachines({
-        ...request,
-        sshKeyIds: [key.id],
-        tags: ['deis-cluster:t'],
-        userData,
-      });
+      const [made] = await until(() =>
+        cloud.createMachines({ ...request, sshKeyIds: [key.id], tags: ['deis-cluster:t'], userData }).catch((error: unknown) => {
+          if (!isAboutNewKey(error)) throw error;
+          return undefined;
+        }));
       const droplet = await until(async () => {
         const [found] = await cloud.listMachinesByTag('deis-cluster:t');
         return found?.status === 'active' ? found : undefined;

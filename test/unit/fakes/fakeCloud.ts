@@ -51,6 +51,9 @@ export class FakeCloud {
   /** How long an action of a droplet takes. Meanwhile the droplet keeps its status and refuses another action. */
   actionMs = 0;
   readonly #busy = new Set<number>();
+  /** How long after its upload a key can't be read, and can't be used for a droplet. */
+  keyDelay = { readMs: 0, useMs: 0 };
+  #keyUploadedAt = -Infinity;
   /** Called before each call; may change the world, or throw. */
   onCall: (method: Method) => void = () => undefined;
   readonly #faults: Fault[] = [];
@@ -186,13 +189,14 @@ export class FakeCloud {
         minDiskGb: 20,
       })),
     listSshKeys: () => this.#call('listSshKeys', () => [...this.keys]),
-    getSshKey: (fingerprint) => this.#call('getSshKey', () => this.keys.find((key) => key.fingerprint === fingerprint)),
+    getSshKey: (fingerprint) => this.#call('getSshKey', () => this.clock.now() < this.#keyUploadedAt + this.keyDelay.readMs ? undefined : this.keys.find((key) => key.fingerprint === fingerprint)),
     createSshKey: (name, publicKey) =>
       this.#call('createSshKey', () => {
         const key = { id: this.#nextId++, name, publicKey, fingerprint: fingerprintOf(publicKey) };
         if (this.keys.some(({ fingerprint }) => fingerprint === key.fingerprint)) {
-          throw new ClusterError('SSH Key is already in use on your account', { code: 'cloudRefused' });
+          throw new ClusterError('SSH Key is already in use on your account', { code: 'cloudRefused', isAboutNewKey: true });
         }
+        this.#keyUploadedAt = this.clock.now();
         this.keys.push(key);
         return key;
       }),
@@ -257,6 +261,9 @@ export class FakeCloud {
       }),
     createMachines: (request) =>
       this.#call('createMachines', () => {
+        if (this.clock.now() < this.#keyUploadedAt + this.keyDelay.useMs) {
+          throw new ClusterError('Invalid key identifiers.', { code: 'cloudRefused', remedy: 'tryAgain', isAboutNewKey: true });
+        }
         // Reversed, because the order of the reply may differ from the request.
         const made = [...request.names].reverse().map((name): FakeDroplet => {
           const id = this.#nextId++;

@@ -98,7 +98,7 @@ export function checkDropletRequest(
   if (Buffer.byteLength(request.userData) > MAX_USER_DATA_BYTES) {
     throw unprocessable('User data is too long (maximum is 64 KiB).');
   }
-  const found = request.sshKeys.map((reference) => ({ reference, key: parts.keys.find(account, reference) }));
+  const found = request.sshKeys.map((reference) => ({ reference, key: parts.keys.findUsable(account, reference) }));
   const unknown = found.filter(({ key }) => key === undefined).map(({ reference }) => reference);
   if (unknown.length > 0) {
     throw unprocessable(`${unknown.join(', ')} are invalid key identifiers for Droplet creation.`);

@@ -1,11 +1,16 @@
 import { fingerprintOf } from './fingerprint';
+import type { Timeline } from '../../ports';
 import type { KeyRecord } from '../records';
 import { notFound, unprocessable } from '../refusal';
 import type { CloudStore } from '../store';
 
+/** DigitalOcean does not know a new key everywhere at once. Users have measured about nine seconds. */
+const READABLE_MS = 5_000;
+const USABLE_MS = 9_000;
+
 /** SSH keys of an account, found by id or by fingerprint. */
 export class Keys {
-  constructor(private readonly store: CloudStore) {}
+  constructor(private readonly store: CloudStore, private readonly timeline: Pick<Timeline, 'now' | 'after'>) {}
 
   list(account: string): KeyRecord[] {
     return this.store.data.keys.filter((key) => key.account === account);
@@ -13,6 +18,22 @@ export class Keys {
 
   find(account: string, reference: string | number): KeyRecord | undefined {
     return this.list(account).find((key) => String(key.id) === String(reference) || key.fingerprint === reference);
+  }
+
+  /** For a new droplet. */
+  findUsable(account: string, reference: string | number): KeyRecord | undefined {
+    const key = this.find(account, reference);
+    return key !== undefined && this.#ageOf(key) >= USABLE_MS ? key : undefined;
+  }
+
+  read(account: string, reference: string): KeyRecord {
+    const key = this.get(account, reference);
+    if (this.#ageOf(key) < READABLE_MS) throw notFound();
+    return key;
+  }
+
+  #ageOf({ createdAt = -Infinity }: KeyRecord): number {
+    return this.timeline.now() - createdAt;
   }
 
   get(account: string, reference: string): KeyRecord {
@@ -29,8 +50,10 @@ export class Keys {
     }
     if (this.find(account, fingerprint) !== undefined) throw unprocessable('SSH Key is already in use on your account');
     const { name, publicKey } = request;
-    const key: KeyRecord = { id: this.store.nextId(), account, name, publicKey: publicKey.trim(), fingerprint };
+    const key: KeyRecord = { id: this.store.nextId(), account, name, publicKey: publicKey.trim(), fingerprint, createdAt: this.timeline.now() };
     this.store.data.keys.push(key);
+    // At the highest speed, time passes only while something is waited for.
+    this.timeline.after(USABLE_MS, () => undefined);
     this.store.changed();
     return key;
   }

@@ -33,7 +33,7 @@ export const keyRoutes: readonly Route[] = [
     scope: 'ssh_key:read',
     run: ({ cloud, account, params }) => ({
       status: 200,
-      body: { ssh_key: renderKey(cloud.keys.get(account, params['key'] ?? '')) },
+      body: { ssh_key: renderKey(cloud.keys.read(account, params['key'] ?? '')) },
     }),
   },
   {

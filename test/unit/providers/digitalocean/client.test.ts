@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isAboutNewKey } from '../../../../src/core/provision/newKey';
 import { describe, it, mock } from 'node:test';
 import { inspect } from 'node:util';
 import { DigitalOcean } from 'digitalocean-js';
@@ -203,6 +204,15 @@ describe('Failed requests to DigitalOcean', () => {
           assert.match(error.message, /Unable to authenticate|not authorized|taken|Name is invalid \(request req-7\)/);
           assert.equal(lab.seen.length, 1);
         },
+      );
+    });
+  }
+
+  for (const message of ['17 are invalid key identifiers for Droplet creation.', 'SSH Key is already in use on your account', 'Name is invalid']) {
+    it(`the refusal "${message}" is waited out only if it is about a key`, async () => {
+      await withLab(
+        (_, response) => json(response, 422, { id: 'unprocessable_entity', message }),
+        async (_, cloud) => assert.equal(isAboutNewKey(await rejection(cloud.createTag('t'))), /key/i.test(message)),
       );
     });
   }

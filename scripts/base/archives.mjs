@@ -1,4 +1,4 @@
-/** What a node loads, in the shape of the releases of 2016: Debian's own Docker and etcd, and a stand-in for fleet. */
+/** What a node loads, in the shape of the releases of 2016: Debian's own Docker and etcd, and fleet. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { inTree } from './inTree.mjs';
 export const ARCHIVED_PACKAGES = ['docker.io', 'docker-cli', 'etcd-server', 'etcd-client'];
 
 /** Takes the packages out of the tree, so that a node has their programs only once it has loaded them. */
-export function archivePrograms({ tree, standIns, archives }) {
+export function archivePrograms({ tree, standIns, archives, fleet }) {
   const find = (name) =>
     ['usr/bin', 'usr/sbin'].map((bin) => path.join(tree, bin, name)).find((file) => fs.existsSync(file));
   const pack = (name, top, files) => {
@@ -30,11 +30,7 @@ export function archivePrograms({ tree, standIns, archives }) {
     'etcd-v2.3.8-linux-amd64',
     ['etcd', 'etcdctl'].map((name) => path.join(standIns, name)),
   );
-  pack(
-    'fleet',
-    'fleet-v1.0.0-linux-amd64',
-    ['fleetd', 'fleetctl'].map((name) => path.join(standIns, name)),
-  );
+  pack('fleet', 'fleet-v1.0.0-linux-amd64', fleet);
 
   const programs = path.join(tree, 'usr/lib/etcd-of-debian');
   fs.mkdirSync(programs);

@@ -5,6 +5,7 @@ import { archivePrograms, ARCHIVED_PACKAGES } from './archives.mjs';
 import { minimalTree } from './bootstrap.mjs';
 import { cached, source } from './cache.mjs';
 import { runContained } from './contained.mjs';
+import { prepareFleet } from './fleet.mjs';
 import { inTree } from './inTree.mjs';
 import { keepPackages } from './packages.mjs';
 
@@ -35,23 +36,25 @@ chroot tree apt-get install -y --no-install-recommends "$@"`;
 /** Gives {tree, archives}: two folders that must not be changed. `standIns` has the programs that a container cannot have. */
 export function prepareTree(standIns) {
   const minimal = minimalTree();
+  const fleet = prepareFleet();
   const inputs = [
     minimal,
+    ...fleet,
     ...fs
       .readdirSync(standIns)
       .sort()
       .flatMap((file) => [file, fs.readFileSync(path.join(standIns, file))]),
     ...['tree.mjs', 'archives.mjs', 'packages.mjs'].map((name) => source(new URL(name, import.meta.url))),
   ];
-  const folder = cached('debian', inputs, (into) => make(into, minimal, standIns));
+  const folder = cached('debian', inputs, (into) => make(into, minimal, standIns, fleet));
   return { tree: path.join(folder, 'tree'), archives: path.join(folder, 'archives') };
 }
 
-function make(folder, minimal, standIns) {
+function make(folder, minimal, standIns, fleet) {
   const tree = path.join(folder, 'tree');
   console.log('Installing the packages of a Deis node (once) …');
   runContained(folder, INSTALL, minimal, ...PACKAGES, ...ARCHIVED_PACKAGES);
-  archivePrograms({ tree, standIns, archives: path.join(folder, 'archives') });
+  archivePrograms({ tree, standIns, fleet, archives: path.join(folder, 'archives') });
   keepPackages(tree, standIns);
   for (const name of ['apt-get', 'modprobe', 'swapon', 'update-grub'])
     fs.cpSync(path.join(standIns, name), path.join(tree, 'usr/local/sbin', name));

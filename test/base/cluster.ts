@@ -21,7 +21,8 @@ import { createDeisPlatform } from '../../src/platforms/deis/platform';
 
 const spec = {
   ...SPEC,
-
+  stepByStep: true,
+  routerMeshSize: 3,
   image: 'debian-13-x64',
   instances: 3,
   bootstrap: 'static',

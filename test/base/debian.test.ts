@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { baseStep } from '../../src/platforms/deis/setup/baseStep';
-import { configureStep } from '../../src/platforms/deis/setup/configureStep';
-import { deisctlStep } from '../../src/platforms/deis/setup/deisctlStep';
 import { etcdStep } from '../../src/platforms/deis/setup/etcdStep';
 import { fleetStep } from '../../src/platforms/deis/setup/fleetStep';
 import { hostKeyStep } from '../../src/core/provision/hostKeyStep';
 import { Cluster } from './cluster';
 import { deployTests } from './deploys';
+import { guideStepTests } from './guideSteps';
 
 /** Each test goes on where the one before it ended, as a setup does. */
 describe('Three nodes of Debian 13 with our user data', () => {
@@ -65,8 +64,9 @@ describe('Three nodes of Debian 13 with our user data', () => {
     assert.equal(cluster.run.journal.data.isFormed, true);
   });
 
+  describe("The guide's steps", () => guideStepTests(() => cluster));
+
   it('Debian nodes take the settings of the platform from deisctl', async () => {
-    await cluster.follow(deisctlStep, configureStep);
     const domain = cluster.run.journal.data.domain;
     const answers = await cluster.ask('deisctl', 'config', 'platform', 'get', 'domain');
     assert.deepEqual(answers, [domain, domain, domain]);
@@ -81,7 +81,8 @@ describe('Three nodes of Debian 13 with our user data', () => {
     // Asks etcd for the platform's release, by a program that is on a tmpfs.
     const images = await cluster.ask('/run/deis/bin/get_image', '/deis/router');
     assert.deepEqual(images, Array(3).fill('deis/router:v1.13.4'));
-    assert.deepEqual(await cluster.ask('cat', '/run/swapon.log'), Array(3).fill('/var/vm/swap-16mb'));
+    // The stand-in activates nothing, so the unit of fleet may have called it again.
+    assert.deepEqual(await cluster.ask('sort', '-u', '/run/swapon.log'), Array(3).fill('/var/vm/swap-16mb'));
   });
 
   describe('Deploy App', () => deployTests(() => cluster));

@@ -5,9 +5,17 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import type { UserDataInput } from '../../src/platforms/deis/bases/shared/userDataInput';
 import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../../src/platforms/deis/model/sources';
+import { platformUnits } from '../../src/platforms/deis/model/platformUnits';
 import { INTERNET } from './network';
 
 export const MIRROR = `http://${INTERNET}`;
+
+/** Stands in for a unit file of Deis: a process that fleet places as it places the component. */
+function unitText(file: string): string {
+  const isGlobal = platformUnits(0).some((unit) => unit.name === file && unit.isGlobal);
+  const placement = isGlobal ? 'Global=true' : `Conflicts=${file.replace('.service', '')}@*.service`;
+  return `[Unit]\nDescription=${file}\n\n[Service]\nExecStart=/bin/sleep infinity\n\n[X-Fleet]\n${placement}\n`;
+}
 
 /** A mirror of everything that nodes load, each file below its host's name. Gives their addresses there and their own sums. */
 export async function serveInternet(archives: string): Promise<UserDataInput['sources']> {
@@ -19,7 +27,7 @@ export async function serveInternet(archives: string): Promise<UserDataInput['so
   };
   const sources = {
     archives: [DOCKER, ETCD, FLEET].map((file) => publish(file, readFileSync(path.join(archives, `${file.name}.tgz`)))),
-    units: UNIT_FILES.map((file) => publish(file, Buffer.from(`[Unit]\nDescription=${file.name}\n`))),
+    units: UNIT_FILES.map((file) => publish(file, Buffer.from(unitText(file.name)))),
   };
   const server = createServer((request, response) => {
     const content = files.get(request.url ?? '');

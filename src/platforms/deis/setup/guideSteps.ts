@@ -48,7 +48,7 @@ export const platformKeyStep: Step = {
   },
 };
 
-async function readGuideSteps(run: Run): Promise<GuideStep[]> {
+export async function readGuideSteps(run: Run): Promise<GuideStep[]> {
   const [{ units, rows }, { domain }] = await Promise.all([readFleet(run), readPlatformConfig(run)]);
   const facts = { units, instances: rows, hasDomain: domain !== undefined };
   return describeGuideSteps(run.journal.data.spec, domain ?? domainOf(run), facts);

@@ -6,7 +6,12 @@ import { withNode } from '../../src/core/ssh/nodes';
 import { waitFor } from '../../src/core/steps/poll';
 import { readPlatformConfig } from '../../src/platforms/deis/clients/storedConfig';
 import { deisctlStep } from '../../src/platforms/deis/setup/deisctlStep';
-import { platformKeyStep, readGuideSteps, refuseEarlyStep, swapFileStep } from '../../src/platforms/deis/setup/guideSteps';
+import {
+  platformKeyStep,
+  readGuideSteps,
+  refuseEarlyStep,
+  swapFileStep,
+} from '../../src/platforms/deis/setup/guideSteps';
 import { configureStep } from '../../src/platforms/deis/setup/configureStep';
 import { installStep } from '../../src/platforms/deis/setup/installStep';
 import { startStep } from '../../src/platforms/deis/setup/startStep';
@@ -27,7 +32,9 @@ export function guideStepTests(cluster: () => Cluster): void {
   async function type(id: GuideStepId, node: string): Promise<void> {
     const next = await readNext();
     assert.equal(next?.id, id);
-    await withNode(cluster().run, node, (each) => runCommand(each, ['bash', '-lc', next.command], { timeoutMs: 300_000 }));
+    await withNode(cluster().run, node, (each) =>
+      runCommand(each, ['bash', '-lc', next.command], { timeoutMs: 300_000 }),
+    );
   }
 
   before(() => cluster().follow(swapFileStep, deisctlStep, platformKeyStep));

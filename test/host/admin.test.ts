@@ -102,7 +102,10 @@ describe('The Security section', () => {
   it('closed router ports are no problem and can be opened from their row', () => {
     const closed = rows(SEEN, { exposure: { ...PROTECTED, publicPorts: [22] } });
 
-    assert.deepEqual([closed['Security'], closed['Open ports']], ['no problems', '22 → Open Router Ports']);
+    assert.deepEqual(
+      [closed['Security'], closed['Open ports']],
+      ['no problems', '22 · closed for apps → Open Router Ports'],
+    );
   });
 });
 

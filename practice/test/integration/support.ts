@@ -154,7 +154,8 @@ export async function until(ask: () => Promise<Answer>, isIt: (answer: Answer) =
 }
 
 /** For `until`: a new SSH key can't be read or used for some seconds. */
-export const knowsKey = ({ status, text }: Answer): boolean => status !== 404 && !text.includes('invalid key identifiers');
+export const knowsKey = ({ status, text }: Answer): boolean =>
+  status !== 404 && !text.includes('invalid key identifiers');
 
 /** A public key that DigitalOcean takes. */
 export const PUBLIC_KEY =
@@ -175,7 +176,10 @@ export async function createActive(
   more: object = {},
   token = TOKEN,
 ): Promise<number[]> {
-  const created = await until(() => practice.call('POST', '/v2/droplets', { token, body: dropletRequest(names, more) }), knowsKey);
+  const created = await until(
+    () => practice.call('POST', '/v2/droplets', { token, body: dropletRequest(names, more) }),
+    knowsKey,
+  );
   if (created.status !== 202) throw new Error(`Create answered ${created.status}: ${created.text}`);
   const ids = listAt(created.json, 'droplets').map((droplet) => Number(at(droplet, 'id')));
   for (const id of ids) {

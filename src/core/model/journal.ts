@@ -127,10 +127,15 @@ export const journalSchema = v.object({
   reservedIpProblem: v.optional(v.string()),
   /** The public host key that the first login accepts. */
   bootstrapHostKey: v.optional(v.string()),
-  sshKey: v.optional(v.object({ fingerprint: v.string(), isOurs: v.boolean(), id: v.optional(v.number()),
-    /** The provider has accepted the key, but has not shown it yet. */
-    isPending: v.optional(v.boolean()),
-  })),
+  sshKey: v.optional(
+    v.object({
+      fingerprint: v.string(),
+      isOurs: v.boolean(),
+      id: v.optional(v.number()),
+      /** The provider has accepted the key, but has not shown it yet. */
+      isPending: v.optional(v.boolean()),
+    }),
+  ),
   firewallId: v.optional(v.string()),
   /** The setup has opened the public ports and will not do so again: the user may close them. */
   arePortsOpened: v.optional(v.boolean()),

@@ -142,10 +142,7 @@ const deleteSshKey = (deletions: Deletions): Step => ({
   async observe(run) {
     const { sshKey } = run.journal.data;
     // A key that was in the account before is kept.
-    return (
-      sshKey?.isOurs !== true ||
-      (await isGone(run, await findKey(run, sshKey.fingerprint)))
-    );
+    return sshKey?.isOurs !== true || (await isGone(run, await findKey(run, sshKey.fingerprint)));
   },
   async apply(run) {
     const { sshKey } = run.journal.data;

@@ -136,7 +136,10 @@ function otherStatus(request: Request, reply: RawReply, details: string): Refusa
   }
   if (reply.status === 422 && NEW_KEY.test(reply.text)) {
     const message = `DigitalOcean refused ${details}. It may not know the new SSH key yet. Try again in a few minutes.`;
-    return new Refusal(new ClusterError(message, { code: 'cloudRefused', remedy: 'tryAgain', isAboutNewKey: true }), false);
+    return new Refusal(
+      new ClusterError(message, { code: 'cloudRefused', remedy: 'tryAgain', isAboutNewKey: true }),
+      false,
+    );
   }
   const sentence = `DigitalOcean refused ${details}. Fix the cause, then try again.`;
   return new Refusal(new ClusterError(sentence, { code: 'cloudRefused' }), false);

@@ -18,6 +18,7 @@ export const openPorts = clusterCommand(
   {
     question: 'On which cluster do you want to open the ports?',
     cluster: hasPorts,
+    needsController: true,
     none: 'No cluster has a cloud firewall that can be changed now.',
     confirms: 'Opening ports to the Internet',
   },

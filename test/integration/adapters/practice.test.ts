@@ -121,10 +121,13 @@ function testAdapters(title: string, prepare: () => Promise<Ground>): void {
       await cloud.createTag('deis-cluster:t');
       const request = { names: ['deis-1'], regionSlug: 'nyc3', sizeSlug: '512mb', image: 'coreos-stable' };
       const [made] = await until(() =>
-        cloud.createMachines({ ...request, sshKeyIds: [key.id], tags: ['deis-cluster:t'], userData }).catch((error: unknown) => {
-          if (!isAboutNewKey(error)) throw error;
-          return undefined;
-        }));
+        cloud
+          .createMachines({ ...request, sshKeyIds: [key.id], tags: ['deis-cluster:t'], userData })
+          .catch((error: unknown) => {
+            if (!isAboutNewKey(error)) throw error;
+            return undefined;
+          }),
+      );
       const droplet = await until(async () => {
         const [found] = await cloud.listMachinesByTag('deis-cluster:t');
         return found?.status === 'active' ? found : undefined;

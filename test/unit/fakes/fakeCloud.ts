@@ -189,12 +189,20 @@ export class FakeCloud {
         minDiskGb: 20,
       })),
     listSshKeys: () => this.#call('listSshKeys', () => [...this.keys]),
-    getSshKey: (fingerprint) => this.#call('getSshKey', () => this.clock.now() < this.#keyUploadedAt + this.keyDelay.readMs ? undefined : this.keys.find((key) => key.fingerprint === fingerprint)),
+    getSshKey: (fingerprint) =>
+      this.#call('getSshKey', () =>
+        this.clock.now() < this.#keyUploadedAt + this.keyDelay.readMs
+          ? undefined
+          : this.keys.find((key) => key.fingerprint === fingerprint),
+      ),
     createSshKey: (name, publicKey) =>
       this.#call('createSshKey', () => {
         const key = { id: this.#nextId++, name, publicKey, fingerprint: fingerprintOf(publicKey) };
         if (this.keys.some(({ fingerprint }) => fingerprint === key.fingerprint)) {
-          throw new ClusterError('SSH Key is already in use on your account', { code: 'cloudRefused', isAboutNewKey: true });
+          throw new ClusterError('SSH Key is already in use on your account', {
+            code: 'cloudRefused',
+            isAboutNewKey: true,
+          });
         }
         this.#keyUploadedAt = this.clock.now();
         this.keys.push(key);
@@ -262,7 +270,11 @@ export class FakeCloud {
     createMachines: (request) =>
       this.#call('createMachines', () => {
         if (this.clock.now() < this.#keyUploadedAt + this.keyDelay.useMs) {
-          throw new ClusterError('Invalid key identifiers.', { code: 'cloudRefused', remedy: 'tryAgain', isAboutNewKey: true });
+          throw new ClusterError('Invalid key identifiers.', {
+            code: 'cloudRefused',
+            remedy: 'tryAgain',
+            isAboutNewKey: true,
+          });
         }
         // Reversed, because the order of the reply may differ from the request.
         const made = [...request.names].reverse().map((name): FakeDroplet => {

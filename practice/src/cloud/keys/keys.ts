@@ -10,7 +10,10 @@ const USABLE_MS = 9_000;
 
 /** SSH keys of an account, found by id or by fingerprint. */
 export class Keys {
-  constructor(private readonly store: CloudStore, private readonly timeline: Pick<Timeline, 'now' | 'after'>) {}
+  constructor(
+    private readonly store: CloudStore,
+    private readonly timeline: Pick<Timeline, 'now' | 'after'>,
+  ) {}
 
   list(account: string): KeyRecord[] {
     return this.store.data.keys.filter((key) => key.account === account);
@@ -50,7 +53,14 @@ export class Keys {
     }
     if (this.find(account, fingerprint) !== undefined) throw unprocessable('SSH Key is already in use on your account');
     const { name, publicKey } = request;
-    const key: KeyRecord = { id: this.store.nextId(), account, name, publicKey: publicKey.trim(), fingerprint, createdAt: this.timeline.now() };
+    const key: KeyRecord = {
+      id: this.store.nextId(),
+      account,
+      name,
+      publicKey: publicKey.trim(),
+      fingerprint,
+      createdAt: this.timeline.now(),
+    };
     this.store.data.keys.push(key);
     // At the highest speed, time passes only while something is waited for.
     this.timeline.after(USABLE_MS, () => undefined);

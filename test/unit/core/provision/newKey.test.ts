@@ -58,7 +58,10 @@ describe('An account that needs time to know a new SSH key', () => {
     assert.deepEqual(harness.world.cloud.keys, []);
   });
 
-  for (const [what, keyDelay] of Object.entries({ shows: { readMs: 200_000, useMs: 0 }, accepts: { readMs: 0, useMs: 200_000 } })) {
+  for (const [what, keyDelay] of Object.entries({
+    shows: { readMs: 200_000, useMs: 0 },
+    accepts: { readMs: 0, useMs: 200_000 },
+  })) {
     it(`The setup stops if the account ${what} no key after two minutes, and Resume Setup continues`, async () => {
       const { cloud, clock } = harness.world;
       cloud.keyDelay = keyDelay;

@@ -208,7 +208,11 @@ describe('Failed requests to DigitalOcean', () => {
     });
   }
 
-  for (const message of ['17 are invalid key identifiers for Droplet creation.', 'SSH Key is already in use on your account', 'Name is invalid']) {
+  for (const message of [
+    '17 are invalid key identifiers for Droplet creation.',
+    'SSH Key is already in use on your account',
+    'Name is invalid',
+  ]) {
     it(`the refusal "${message}" is waited out only if it is about a key`, async () => {
       await withLab(
         (_, response) => json(response, 422, { id: 'unprocessable_entity', message }),

@@ -132,6 +132,14 @@ describe('Restore Database', () => {
     assert.equal(done.length, 3);
   });
 
+  it('names the SQL files that the data lacks, before and after the switch', async () => {
+    state.review = { ...REVIEW, lackingSql: ['002_phone.sql', '003_mail.sql'] };
+    stub(choosing('From a Backup', 'shop'));
+    const { shown } = stub(answerBoxes('Restore'));
+    await run();
+    assert.equal(shown.filter(({ text }) => /lacks the changes of 002_phone.sql, 003_mail.sql/.test(text)).length, 2);
+  });
+
   it('deletes kept data for room only after the user has chosen and confirmed it', async () => {
     state.isFull = true;
     const { showQuickPick } = vscode.window;

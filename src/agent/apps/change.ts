@@ -34,7 +34,7 @@ import { reportIfUnexpected } from '../system/unexpected';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
 import { withCommandSource } from './commandSource';
-import { createTables } from './createTables';
+import { createTables, namingAppliedSql } from './createTables';
 import type { Tables } from '../../core/model/tables';
 import { hideUnstoredValues } from './hideOutput';
 
@@ -158,12 +158,16 @@ export async function changeApp(
   return { version: result.releases[0]?.version ?? 0 };
 }
 
-export async function applyChange(
+export const applyChange = (agent: Agent, stream: Stream, request: Request, change: Change, wanted: Wanted) =>
+  namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
+
+async function carryOut(
   agent: Agent,
   stream: Stream,
   request: Request,
   { id, old, data: before, edit }: Change,
   wanted: Wanted,
+  onApplied: (files: readonly string[]) => void,
 ): Promise<AppRecord> {
   const { app: name, what } = request;
   const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
@@ -184,7 +188,10 @@ export async function applyChange(
       },
     };
     // The tables stay, even if this release does not start.
-    if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch, before.build)))
+    if (
+      tables !== undefined &&
+      (await createTables(agent, stream, { app, data, tables, onApplied }, watch, before.build))
+    )
       await edit((record) => ({ ...record, tableHashes, schemaHash: data.build?.schemaHash }));
     else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build ?? app);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))

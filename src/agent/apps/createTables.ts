@@ -1,17 +1,25 @@
-/** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the new files that the user has chosen run. */
+/** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the files that the deploy has chosen run. */
 import { APP_FILE, fieldId } from '../../core/model/appFile';
 import { joinNames } from '../../core/model/format';
 import { describeEntries, SQL_DOUBTS } from '../../core/model/sqlNotes';
-import { createsTables, listSqlFiles, SKIPPED_HASH, type Tables } from '../../core/model/tables';
+import {
+  createsTables,
+  listSqlFiles,
+  SKIPPED_HASH,
+  textsOf,
+  type SqlNote,
+  type SqlText,
+  type Tables,
+} from '../../core/model/tables';
 import type { Build } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
 import type { Agent } from './agent';
-import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
-import { applyLaterSql, connectToOwn, describeIncluded, type Release } from './laterSql';
+import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases, type Connection } from './emptyDatabase';
+import { applyLaterSql, connectToOwn, describeIncluded, describeOpen, type Release } from './laterSql';
 import { runReleaseCommand, type ReleaseWatch } from './oneOff';
-import { KNOWS_UNLISTED, toLine } from './sqlRecord';
+import { KNOWS_OPEN, toLine, type Entry } from './sqlRecord';
 import { interactivePushOf } from '../../core/model/releaseCommands';
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
@@ -54,32 +62,41 @@ function describeSkippedInit({ app, data, tables }: Release, before: Build | und
 }
 
 /** What an empty database does not get, although its owner may expect it. */
-function describeLeftOut({ sql, notes = [] }: Tables): string[] {
-  const filesWith = (wanted: string): string[] =>
-    notes.flatMap(({ file, doubt }) => (doubt === wanted && !sql.some((each) => each.file === file) ? file : []));
-  const undoing = filesWith('mayUndo');
-  return [
-    ...describeIncluded(sql, () => false),
-    describeEntries(notes.filter(({ isNeeded }) => isNeeded)),
-    undoing.length > 0 &&
-      `The empty database has not got ${joinNames(undoing)}. Such a file runs only if "sql" of "init" in ${APP_FILE} names the file itself, because ${SQL_DOUBTS.mayUndo}.`,
-    ...filesWith('missing').map(
-      (file) =>
-        `The empty database has not got ${file}, because ${SQL_DOUBTS.missing}. Deploy from the folder that has it.`,
+const describeLeftOut = (notes: readonly SqlNote[] = []): string[] =>
+  [
+    describeEntries(notes) ?? [],
+    notes.flatMap(({ file, doubt }) =>
+      doubt === 'missing'
+        ? `The empty database has not got ${file}, because ${SQL_DOUBTS.missing}. Deploy from the folder that has it.`
+        : [],
     ),
-  ].filter((text) => typeof text === 'string');
-}
+  ].flat();
 
-/** The first record of a database. A file that it still needs is left out, so that the next deploy offers it. */
-function beginRecord(tables: Tables): string[] {
-  const { sql, hashes, notes } = tables;
-  const runs = new Set(sql.map(({ file }) => file));
-  const needed = new Set(notes?.flatMap(({ file, isNeeded }) => (isNeeded === true ? file : [])));
-  // Sample data has no hash. It is recorded too, because the project may later list it among its files.
-  const lines = [...new Set([...runs, ...listSqlFiles(tables).map(({ file }) => file)])]
-    .filter((file) => !needed.has(file))
-    .map((file) => toLine({ file, hash: hashes[file] ?? '', state: runs.has(file) ? 'ran' : 'skipped' }));
-  return notes === undefined || needed.size > 0 ? lines : [...lines, toLine(KNOWS_UNLISTED)];
+/** Runs `init`, and then the other files that the user has picked. One that is neither picked nor dismissed stays open. */
+async function applyFirstSql(agent: Agent, stream: Stream, { tables, onApplied }: Release, connection: Connection) {
+  const { sql, answer: { apply, dismiss } = { apply: [], dismiss: [] } } = tables;
+  const ofInit = new Set(sql.flatMap(({ file, includes = file }) => [file, includes]));
+  const runs = new Set([...sql.map(({ file }) => file), ...apply]);
+  const isLast = ({ file }: SqlText): number => Number(!ofInit.has(file));
+  const texts = textsOf(tables, [...runs]).sort((a, b) => isLast(a) - isLast(b));
+  const files = listSqlFiles(tables);
+  const entries = files.flatMap((each): Entry[] => {
+    if (runs.has(each.file)) return [{ ...each, state: 'ran' }];
+    return dismiss.includes(each.file) ? [{ ...each, state: 'skipped' }] : [];
+  });
+  const record = { lines: [...entries, KNOWS_OPEN].map(toLine) };
+  const warn = (text: string): void => stream.send({ event: 'warning', text });
+
+  stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
+  const leftOut = await agent.applySchema(connection, texts, stream.signal, { warn, record });
+  const names = [...new Set(texts.map(({ file }) => file))];
+  onApplied(names);
+  for (const text of [`Applied ${joinNames(names)} to the empty database.`, ...leftOut])
+    stream.send({ event: 'output', text });
+  const added = files.flatMap(({ file }) => (runs.has(file) || dismiss.includes(file) ? [] : file));
+  describeIncluded(texts, (file) => dismiss.includes(file)).forEach(warn);
+  describeOpen(tables, { added, unknown: [] }).forEach(warn);
+  describeLeftOut(tables.notes?.filter(({ file }) => !dismiss.includes(file))).forEach(warn);
 }
 
 /** A script has no transaction around it, and nothing here drops a table. Resolves with the first error that it has printed. */
@@ -123,8 +140,7 @@ async function nameUnchosen(
   const settled = isEmpty ? undefined : await applyLaterSql(agent, stream, release, connection);
   // An app without `init` may create its tables when it first starts.
   const isExpected = before !== undefined || tables.later !== undefined;
-  const lacking = { ...tables, notes: tables.notes?.filter(({ doubt }) => doubt !== 'mayUndo') };
-  if (isEmpty && isExpected) for (const text of describeLeftOut(lacking)) stream.send({ event: 'warning', text });
+  if (isEmpty && isExpected) for (const text of describeLeftOut(tables.notes)) stream.send({ event: 'warning', text });
   // The plan of the first deploy has said that they don't run.
   if (app.tableHashes === undefined) return undefined;
   if (!isEmpty) return describeSkipped(release, settled);
@@ -142,6 +158,19 @@ function stillEmpty({ scripts }: Tables, printed: string | undefined): AgentErro
     'failed',
     `The database is still empty after "${scripts.join('", "')}", so nothing was released. ${cause}`,
   );
+}
+
+/** Adds to a failure which files `work` has applied, because the old code goes on with the changed tables. */
+export async function namingAppliedSql<T>(work: (onApplied: Release['onApplied']) => Promise<T>): Promise<T> {
+  const applied: string[] = [];
+  try {
+    return await work((files) => void applied.push(...files));
+  } catch (error) {
+    if (applied.length === 0 || !(error instanceof AgentError)) throw error;
+    throw error.withMessage(
+      `${error.message} This deploy has applied ${joinNames(applied)} to the database, and that is not undone, so code that expects the earlier tables may fail.`,
+    );
+  }
 }
 
 /** Resolves with whether it has run them. Call it with the app's lock. `before` is the build that runs now. */
@@ -171,15 +200,8 @@ export async function createTables(
     return false;
   }
 
-  if (tables.sql.length > 0) {
-    stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
-    const warn = (text: string): void => stream.send({ event: 'warning', text });
-    const lines = beginRecord(tables);
-    const notes = await agent.applySchema(connection, tables.sql, stream.signal, { warn, record: { lines } });
-    const files = joinNames([...new Set(tables.sql.map(({ file }) => file))]);
-    for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
-  }
-  for (const text of describeLeftOut(tables)) stream.send({ event: 'warning', text });
+  if (tables.sql.length > 0) await applyFirstSql(agent, stream, release, connection);
+  else for (const text of describeLeftOut(tables.notes)) stream.send({ event: 'warning', text });
   const errors: (string | undefined)[] = [];
   for (const command of tables.scripts) errors.push(await runScript(stream, release, command, watch));
   // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.

@@ -1,5 +1,5 @@
 /** What a restore keeps and shows. The extension and the agent share these rules. Times are in milliseconds since the epoch. */
-import { formatAge, formatSize } from './format';
+import { formatAge, formatSize, joinNames } from './format';
 
 /** A table that is large or locked is not counted. `unknown` means that PostgreSQL has no estimate either: there are at least `rows`. */
 export interface RowCount {
@@ -53,6 +53,8 @@ export interface RestoreReview {
   readonly notes: readonly string[];
   /** Those of the notes that the user must see before the switch. Absent at an old agent. */
   readonly wontWork?: readonly string[] | undefined;
+  /** The SQL files of the running release that the data has not got. An agent of protocol 9 does not look. */
+  readonly lackingSql?: readonly string[] | undefined;
   /** Changes with the app's release and with each switch, after which the review is out of date. */
   readonly basis: string;
 }
@@ -68,6 +70,14 @@ export function describeRows({ rows, accuracy }: RowCount): string {
   const prefix = { exact: '', estimate: 'about ', unknown: 'at least ' }[accuracy];
   return `${prefix}${rows.toLocaleString('en-US')} ${rows === 1 ? 'row' : 'rows'}`;
 }
+
+/** One note, or none. */
+export const describeLackingSql = (files: readonly string[] = []): string[] =>
+  files.length === 0
+    ? []
+    : [
+        `The restored data lacks the changes of ${joinNames(files)}, which the running code may need. Deploy the app again to apply them.`,
+      ];
 
 export const describeKept = ({ app, kind, keptAt, bytes }: KeptData, now: number): string =>
   `${app}, ${kind} ${formatAge(now - keptAt)} ago, ${formatSize(bytes)}`;

@@ -6,10 +6,10 @@ import type { SqlDoubt, SqlNote } from './tables';
 /** Each follows "because". */
 export const SQL_DOUBTS: Readonly<Record<SqlDoubt, string>> = {
   mayUndo: 'it may undo what another file does',
-  mayBeScript: 'it creates and drops nothing, so it may be sample data or a script that has run by hand',
+  mayBeScript: 'it writes a password, so it may be sample data or a script for development',
   otherDialect: 'it looks as if it were written for another database than PostgreSQL',
   tooLarge: 'it has more than 1 MB, or could not be read',
-  unlisted: `"init" in ${APP_FILE} does not cover it, and it may have run in another way`,
+  unlisted: `"init" in ${APP_FILE} does not cover it`,
   missing: 'git ignores it, and this copy of the project lacks it',
 };
 

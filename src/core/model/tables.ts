@@ -21,7 +21,7 @@ export interface SqlNote {
   readonly doubt?: SqlDoubt | undefined;
   /** What `sql` in deis.jsonc needs in order to cover the file. */
   readonly entry?: string | undefined;
-  /** It makes something that an empty database would lack without that entry. */
+  /** An agent of protocol 9 leaves only such a file open when it creates the tables. */
   readonly isNeeded?: boolean | undefined;
 }
 
@@ -32,26 +32,27 @@ export interface Tables {
   readonly scripts: string[];
   /** By file, to tell which have changed. */
   readonly hashes: Record<string, string>;
-  /** The migrations that an empty database does not get: `sql` has their changes too, or the user has not chosen to run any. */
+  /** The same without comments, to know a file again after it was renumbered. */
+  readonly codeHashes?: Record<string, string> | undefined;
+  /** The app's other SQL files. An empty database gets only those that the user picks. */
   readonly later?: SqlText[] | undefined;
-  /** Versions up to 0.8.0 send none, and no file that `init` does not cover. */
   readonly notes?: SqlNote[] | undefined;
-  /** The included files that look like sample data. They stay on the user's computer, unless the user picks them. */
-  readonly samples?: (SqlText & SqlFileHash)[] | undefined;
   readonly answer?: SqlAnswer | undefined;
 }
 
 export interface SqlFileHash {
   readonly file: string;
   readonly hash: string;
+  readonly codeHash?: string | undefined;
 }
 
-/** The files that a database with tables has not got, and those of which that is not known. */
+/** The files that a database has not got, and those of which that is not known. */
 export interface OpenSqlFiles {
   readonly added: string[];
   readonly unknown: string[];
-  /** The record began with all files of the project, so one that `init` does not cover is really new. */
-  readonly knowsUnlisted?: boolean | undefined;
+  /** Those of `added` that a release of version 0.9.0 or before has left open. An agent of protocol 9 can't tell. */
+  readonly earlier?: string[] | undefined;
+  readonly isEmpty?: boolean | undefined;
 }
 
 export interface SqlEffect {
@@ -59,14 +60,18 @@ export interface SqlEffect {
   readonly statement: string;
 }
 
-/** What the window asks about. Here `added` has only the files that one click may run. */
-export interface SqlOffer extends OpenSqlFiles {
+/** What the window asks about. */
+export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
+  /** The files that the first button runs. */
+  readonly added: string[];
+  /** Those of them that stop a push or a program. Undefined with an agent of protocol 9. */
+  readonly steps: string[] | undefined;
   /** Each reason follows "because". */
   readonly doubtful: { readonly file: string; readonly reason: string }[];
   /** These can't be picked. */
   readonly withoutText: string[];
-  /** The statements that drop or empty something, and those that keep the app from writing. */
-  readonly removing: SqlEffect[];
+  /** The statements that drop, rename or overwrite something, and those that keep the app from writing. */
+  readonly risky: SqlEffect[];
   readonly blocking: SqlEffect[];
   readonly advice: string | undefined;
 }
@@ -76,6 +81,10 @@ export interface SqlAnswer {
   readonly apply: string[];
   readonly dismiss: string[];
 }
+
+/** What a push or a program wants done with new steps. */
+export const SQL_ORDERS = ['apply', 'skip'] as const;
+export type SqlOrder = (typeof SQL_ORDERS)[number];
 
 /** It stands for the hash of a first file that must never run. Such a file has no text, and only begins the record. */
 export const SKIPPED_HASH = 'skipped';
@@ -94,45 +103,40 @@ export const byNumbers = (a: string, b: string): number =>
 /** Matches the start of pg_dump's custom format, and of its tar format. */
 export const DUMP_ARCHIVE = /^(?:PGDMP|toc\.dat\0)/;
 
-/** All texts in the order in which they run. Those of `sql` keep theirs, and a later file follows the last one with a lower name. */
+/**
+ * All texts in the order in which they run. Those of `sql` keep theirs. A later file follows the text that includes it, or else the last
+ * one with a lower name.
+ */
 function orderTexts({ sql, later = [] }: Tables): SqlText[] {
   const texts = [...sql];
+  const included = new Set([...sql, ...later].map(({ includes }) => includes));
   for (const text of later) {
-    const before = texts.findLastIndex(({ file }) => file === texts[0]?.file || byNumbers(file, text.file) <= 0);
-    texts.splice(before + 1, 0, text);
+    const includer = included.has(text.file) ? texts.findIndex(({ includes }) => includes === text.file) : -1;
+    const isBefore = ({ file }: SqlText): boolean => file === texts[0]?.file || byNumbers(file, text.file) <= 0;
+    texts.splice((includer >= 0 && text.firstLine === 1 ? includer : texts.findLastIndex(isBefore)) + 1, 0, text);
   }
   return texts;
 }
 
-/** The files that a database with tables may get, in the order in which they run. Sample data has no hash, and is not among them. */
+/** The files that a database may get, in the order in which they run. */
 export function listSqlFiles(tables: Tables): SqlFileHash[] {
   return [...new Set(orderTexts(tables).map(({ file }) => file))].flatMap((file) => {
     const hash = tables.hashes[file];
-    return hash === undefined ? [] : { file, hash };
+    return hash === undefined ? [] : { file, hash, codeHash: tables.codeHashes?.[file] };
   });
 }
 
 /** The texts of some of those files, in their order. An included file keeps its place within the file that includes it. */
-export const textsOf = (tables: Tables, files: readonly string[]): SqlText[] =>
-  orderTexts(tables).filter(({ file }) => files.includes(file));
+export function textsOf(tables: Tables, files: readonly string[]): SqlText[] {
+  const wanted = new Set(files);
+  return orderTexts(tables).filter(({ file }) => wanted.has(file));
+}
 
 /** What an agent gets. A later file needs its text only if it is to run, so its size counts only then. */
-export function toRequest(given: Tables | undefined, answer?: SqlAnswer): Tables | undefined {
-  if (given === undefined) return undefined;
-  const { samples = [], ...tables } = given;
-  const runs = ({ file }: SqlText): boolean => answer?.apply.includes(file) === true;
-  const picked = samples.filter(runs);
-  const withPicked = (texts: readonly SqlText[]): SqlText[] =>
-    texts.flatMap((text) => [text, ...(runs(text) ? picked.filter(({ file }) => file === text.includes) : [])]);
-  const later = withPicked(tables.later ?? []).map((each) => (runs(each) ? each : { ...each, text: '' }));
-  return {
-    ...tables,
-    // An included file runs once, even if several files include it.
-    sql: [...new Set(withPicked(tables.sql))],
-    later: later.length === 0 ? undefined : [...new Set(later)],
-    hashes: { ...tables.hashes, ...Object.fromEntries(picked.map(({ file, hash }) => [file, hash])) },
-    answer,
-  };
+export function toRequest(tables: Tables | undefined, answer?: SqlAnswer): Tables | undefined {
+  const applied = new Set(answer?.apply);
+  const later = tables?.later?.map((each) => (applied.has(each.file) ? each : { ...each, text: '' }));
+  return tables && { ...tables, later: later?.length === 0 ? undefined : later, answer };
 }
 
 /** All SQL of an app has to fit into one request. */

@@ -40,10 +40,10 @@ function listEffects(effects: readonly SqlEffect[]): string[] {
   return [...[...new Set(shown.map(({ file }) => file))].map(lineOf), ...describeRest(effects.length - shown.length)];
 }
 
-function describeEffects({ removing, blocking }: SqlOffer, files: readonly string[]): string {
+function describeEffects({ risky, blocking }: SqlOffer, files: readonly string[]): string {
   const linesOf = (effects: readonly SqlEffect[]): string[] => listEffects(statementsIn(effects, files));
   return joinParagraphs(
-    listUnder('These statements drop or empty something:', linesOf(removing)),
+    listUnder('These statements drop, rename or overwrite something:', linesOf(risky)),
     listUnder(
       'These statements build an index, which blocks writes to its table until all files have run. CONCURRENTLY has no effect here, so build the index of a large table with Open psql:',
       linesOf(blocking),
@@ -54,7 +54,7 @@ function describeEffects({ removing, blocking }: SqlOffer, files: readonly strin
 async function pick(app: string, offer: SqlOffer, files: readonly string[]): Promise<SqlAnswer | undefined> {
   const detailOf = (file: string): string =>
     [
-      ...statementsIn(offer.removing, [file]).map(({ statement }) => statement),
+      ...statementsIn(offer.risky, [file]).map(({ statement }) => statement),
       ...(statementsIn(offer.blocking, [file]).length > 0 ? ['Its index blocks writes until all files have run'] : []),
     ].join('; ');
   const chosen = await chooseSeveral(
@@ -70,7 +70,7 @@ async function pick(app: string, offer: SqlOffer, files: readonly string[]): Pro
 async function askAboutUnknown(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
   const { unknown } = offer;
   const mark = 'Mark as Applied';
-  const cause = 'The database had tables before the cluster recorded its SQL files, so these may have run already:';
+  const cause = 'These files may have run already, under another number or before the cluster kept a record:';
   const detail = joinParagraphs(cause, list(unknown), `Marking them runs nothing. ${EFFECT}`);
   const question = `Has the database of ${app} got these SQL files?`;
   const chosen = await showInfo(question, { modal: true, detail }, mark, CHOOSE, 'Decide Later');
@@ -81,23 +81,24 @@ async function askAboutUnknown(app: string, offer: SqlOffer): Promise<SqlAnswer 
 
 /** The first button never runs a doubtful file. */
 async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
-  const { added, doubtful, advice } = offer;
+  const { added, doubtful, advice, isEmpty = false } = offer;
   const files = [...added, ...doubtful.map(({ file }) => file)];
   const isOne = files.length === 1;
   const dismiss = 'Dismiss';
   const without = isOne ? 'Deploy Without It' : WITHOUT;
-  const question = isOne
-    ? `${app} has a new SQL file. Apply it before the new code starts?`
-    : `${app} has new SQL files. Apply them before the new code starts?`;
+  const subject = isOne ? 'a SQL file that has' : 'SQL files that have';
+  const question = isEmpty
+    ? `The empty database of ${app} gets the SQL of "init". Should it get other files too?`
+    : `${app} has ${subject} not run. Apply ${isOne ? 'it' : 'them'} before the new code starts?`;
   const detail = joinParagraphs(
     list(added),
     listUnder(
       added.length === 0 ? `Only ${CHOOSE} can run these:` : `${APPLY} leaves these out. Only ${CHOOSE} can run them:`,
       shorten(doubtful.map(({ file, reason }) => `${file}, because ${reason}`)),
     ),
-    describeEffects(offer, files),
+    describeEffects(isEmpty ? { ...offer, blocking: [] } : offer, files),
     advice,
-    EFFECT,
+    isEmpty ? undefined : EFFECT,
     'Dismiss what you have applied by hand, or what must never run. It does not run, and is not offered again.',
   );
   const withApply = isOne ? [APPLY, without] : [APPLY, CHOOSE, without];

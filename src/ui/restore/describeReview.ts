@@ -1,5 +1,6 @@
 /** The texts that tell the user what a restore would change. */
 import {
+  describeLackingSql,
   describeRows,
   TABLE_CHANGES,
   type Contents,
@@ -66,6 +67,7 @@ export function summarize(review: RestoreReview): string[] {
     [describeChanges(review), ...bullets(changed.map(describeTable), more > 0 && `${more} more`)],
     ...(missing.length === 0 ? [] : [[`${INCOMPLETE}:`, ...objects]]),
     ...(wontWork.length === 0 ? [] : [[`${WONT_WORK}:`, ...bullets(wontWork, false)]]),
+    ...describeLackingSql(review.lackingSql).map((note) => [note]),
   ].map((lines) => lines.join('\n'));
 }
 
@@ -79,7 +81,7 @@ export function describeInFull(review: RestoreReview, subject: readonly string[]
   const more = countTables(review) - tables.length;
   return [
     '# What the restore changes',
-    asText([...subject, ...describeTotals(review)]),
+    asText([...subject, ...describeTotals(review), ...describeLackingSql(review.lackingSql)]),
     ...(missing.length === 0
       ? []
       : [

@@ -1,9 +1,11 @@
 /** Shows what the switch to kept data would change, asks, and switches. */
-import { UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/restore';
+import * as vscode from 'vscode';
+import { describeLackingSql, UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/restore';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
+import { appTarget } from '../target';
 import { describeInFull, INCOMPLETE, summarize } from './describeReview';
 import { deleteKept } from './keptData';
 
@@ -66,8 +68,16 @@ async function ask(question: Question, preface: readonly string[]): Promise<Answ
   return chosen === undefined ? 'cancel' : 'restore';
 }
 
+/** A deploy offers the files. */
+async function offerDeploy({ found, review }: Question): Promise<void> {
+  for (const note of describeLackingSql(review.lackingSql))
+    if ((await showWarning(note, 'Deploy App')) !== undefined)
+      await vscode.commands.executeCommand('deis.app.deploy', appTarget(found.cluster, { name: found.app }));
+}
+
 async function report(question: Question): Promise<void> {
   const { services, found, review } = question;
+  void offerDeploy(question);
   const restored = [`The database of ${found.app} is restored.`, ...review.notes];
   if (review.missing.length === 0) return void showInfo(restored.join(' '));
   // The cluster no longer has the list.

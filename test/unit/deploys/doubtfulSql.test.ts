@@ -4,11 +4,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { LEFT_TO_CI } from '../../form';
-import { ALL, textOf, type Files } from './computer';
-import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
+import { ALL, textOf, type Files, type User } from './computer';
+import { askedAboutSql, deployWithSql, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
 const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int);' };
 const CHOOSE = 'Choose Files';
+const pickingAll: User = ({ choices }) => choices.find((each) => each.startsWith(CHOOSE)) ?? ALL;
 
 for (const [writesAppFile, how] of WAYS) {
   describe(`A file that undoes another, ${how},`, () => {
@@ -21,21 +22,21 @@ for (const [writesAppFile, how] of WAYS) {
       'migrations/seed.sql': 'TRUNCATE users;\nINSERT INTO users VALUES (1);',
     };
 
-    it('is named by every way of deploying, and runs only if the user picks it', async (t) => {
+    it('is named, and runs only if the user picks it', async (t) => {
       const site = await deployWithSql(t, { ...USERS, ...ROLLBACK }, writesAppFile);
       const { computer, applied } = site;
       assert.deepEqual(site.first.applied, ['001_users.sql']);
       computer.write(LATER);
-      for (const shown of [await computer.push('shop'), await computer.deployAsProgram('shop')])
-        assert.match(textOf(shown), /has not applied .*reset.sql.*may undo/);
+      const shown = await computer.deployAsProgram('shop', '', { sql: 'skip' });
+      assert.match(textOf(shown), /has not applied .*reset.sql.*may undo/);
       const question = textOf(await site.deployQuickly(), 'dialog');
       assert.match(question, /reset.sql: DROP SCHEMA public CASCADE\n[^]*seed.sql: TRUNCATE users\n/);
-      assert.doesNotMatch(question, /001_users/);
+      assert.doesNotMatch(question, /rollbacks\//);
       await site.deployQuickly();
       await site.deploy(CHOOSE);
       assert.deepEqual(applied, ['002_phone.sql']);
-      await site.deploy(CHOOSE, 'rollbacks/002');
-      assert.deepEqual(applied, ['002_phone.sql', 'rollbacks/002_phone.sql']);
+      await site.deploy(CHOOSE, 'rollback_002');
+      assert.deepEqual(applied, ['002_phone.sql', 'rollback_002_orders.sql']);
       await site.deploy('Dismiss');
       assert.deepEqual(askedAboutSql(await site.deploy()), []);
     });
@@ -45,7 +46,7 @@ for (const [writesAppFile, how] of WAYS) {
       computer.write({ ...ROLLBACK, ...LATER });
       computer.remove('migrations/seed.sql');
       empty();
-      assert.match(textOf(await computer.push('shop')), /empty database has not got .*reset.sql/);
+      assert.match(textOf(await computer.push('shop')), /has not applied .*reset.sql/);
       assert.deepEqual(applied, ['001_users.sql', '002_phone.sql']);
     });
 
@@ -79,12 +80,9 @@ for (const [writesAppFile, how] of WAYS) {
         const place = folder || 'migrations/';
         site.computer.write({ [`${place}002_phone.sql`]: Object.values(PHONE).join() });
         const line = new RegExp(`Add "${place}" to the end of "sql"`);
-        for (const way of [() => site.computer.push('shop'), () => site.computer.deployAsProgram('shop')]) {
-          const text = textOf(await way());
-          assert.match(text, /002_phone.sql is new/);
-          assert.equal(line.test(text), writesAppFile);
-        }
-        assert.equal(line.test(textOf(await site.deployQuickly(), 'dialog')), writesAppFile);
+        for (const way of [() => site.computer.push('shop'), () => site.computer.deployAsProgram('shop')])
+          assert.match(textOf(await way()), /has not applied \S*002_phone.sql/);
+        assert.match(textOf(await site.deploy(CHOOSE, '002'), 'dialog'), line);
         assert.deepEqual([site.applied, askedAboutSql(await site.deploy())], [['002_phone.sql'], []]);
       });
 
@@ -95,7 +93,7 @@ for (const [writesAppFile, how] of WAYS) {
       it(`is new, and follows ${first}, although ${later} sorts first`, async (t) => {
         const site = await deployWithSql(t, { [`migrations/${first}`]: SCHEMA['schema.sql'] }, writesAppFile);
         site.computer.write({ [`migrations/${later}`]: Object.values(PHONE).join() });
-        await site.deployQuickly();
+        await site.deploy(CHOOSE, later);
         site.empty();
         await site.deploy();
         assert.deepEqual(site.applied, [later, first, later]);
@@ -141,10 +139,10 @@ for (const [writesAppFile, how] of WAYS) {
       });
       computer.write({ ...large('002', 600_000), ...large('003', 600_000), ...large('004', 1_100_000) });
       const text = textOf(await computer.push('shop'));
-      assert.match(text, /002.sql, migrations\/003.sql are new[^]*004.sql.*more than 1 MB/);
-      assert.match(textOf(await deploy(APPLY), 'error'), /choose fewer/);
+      assert.match(text, /not applied migrations\/002.sql, migrations\/003.sql[^]*004.sql.*more than 1 MB/);
+      assert.match(textOf(await computer.deploy('', pickingAll), 'error'), /choose fewer/);
       await deploy(CHOOSE, '002');
-      await deploy(APPLY);
+      await deploy(CHOOSE, '003');
       assert.deepEqual(applied, ['002.sql', '003.sql']);
     });
   });
@@ -157,10 +155,13 @@ for (const [writesAppFile, how] of WAYS) {
       'db/schema.sql': SCHEMA['schema.sql'],
     };
 
-    it('is named when the tables are created, and does not become new', async (t) => {
-      const { first, applied, deploy } = await deployWithSql(t, INIT, writesAppFile);
+    it('is named when the tables are created, and can be picked later', async (t) => {
+      const { first, applied, deploy, deployQuickly } = await deployWithSql(t, INIT, writesAppFile);
       assert.match(textOf(first.shown), /db\/init.sql includes db\/countries.sql, but that file has not run/);
-      assert.deepEqual([first.applied, askedAboutSql(await deploy()), applied], [['schema.sql'], [], []]);
+      await deployQuickly();
+      assert.deepEqual([first.applied, applied], [['schema.sql'], []]);
+      await deploy(CHOOSE, 'countries');
+      assert.deepEqual(applied, ['countries.sql']);
     });
 
     it('is named with the new file that includes it, and runs in its place if the user picks it', async (t) => {
@@ -172,7 +173,7 @@ for (const [writesAppFile, how] of WAYS) {
       assert.match(textOf(shown, 'notification'), /includes db\/countries.sql, but/);
       assert.deepEqual(applied.splice(0), ['002_a.sql', '002_a.sql']);
       database.record = before;
-      await computer.deploy('', ({ choices }) => choices.find((each) => each.startsWith(CHOOSE)) ?? ALL);
+      await computer.deploy('', pickingAll);
       assert.deepEqual(applied, ['002_a.sql', 'countries.sql', '002_a.sql']);
     });
   });
@@ -200,23 +201,14 @@ describe('With deis.jsonc,', LEFT_TO_CI, () => {
     assert.deepEqual(first.applied, ['V1__types.sql', 'world.sql', 'V2__index.sql', 'R__view.sql']);
   });
 
-  it('a file outside "init" has to be picked if the record is of version 0.8.0, which may have seen it', async (t) => {
+  it('a file outside "init" becomes a step once "init" covers it', async (t) => {
     const site = await deployWithSql(t, { ...SCHEMA, ...withInit({ sql: ['schema.sql'] }) });
-    site.database.record = site.database.record.filter((line) => line.includes('schema.sql'));
     site.computer.write(PHONE);
     assert.match(textOf(await site.deployQuickly(), 'dialog'), /does not cover[^]*Add "migrations\/"/);
     assert.deepEqual(site.applied, []);
     site.computer.write(withInit({ sql: ['schema.sql', 'migrations/'] }));
     await site.deployQuickly();
     assert.deepEqual(site.applied, ['002_phone.sql']);
-  });
-
-  it('an empty database names the file outside "init" that it lacks, and is offered it later', async (t) => {
-    const files = { 'schema.sql': 'CREATE TABLE users (id int, phone text);', ...PHONE, ...MAIL };
-    const { first, applied, deploy } = await deployWithSql(t, { ...files, ...withInit({ sql: ['schema.sql'] }) });
-    assert.match(textOf(first.shown), /does not cover migrations\/003_mail.sql, so/);
-    assert.doesNotMatch(textOf(await deploy(CHOOSE, '003')), /002_phone/);
-    assert.deepEqual([first.applied, applied], [['schema.sql'], ['003_mail.sql']]);
   });
 
   it('the line to add is the file itself if its folder has sample data', async (t) => {
@@ -226,26 +218,6 @@ describe('With deis.jsonc,', LEFT_TO_CI, () => {
     });
     computer.write({ 'db/002_phone.sql': Object.values(PHONE).join() });
     assert.match(textOf(await computer.push('shop')), /Add "db\/002_phone.sql" to the end/);
-  });
-
-  it('a later file that creates nothing is named, and an old file of rows does not become new', async (t) => {
-    const { computer, applied, deployQuickly } = await deployWithSql(t, {
-      ...SCHEMA,
-      'db/001_admin.sql': 'INSERT INTO users VALUES (1);',
-    });
-    const later = {
-      'db/002_drop_logs.sql': 'DROP TABLE logs;',
-      'migrations/002_rows.sql': 'INSERT INTO users VALUES (2);',
-      'backfill.sql': 'UPDATE users SET id = id + 1;',
-      'tags.sql': 'CREATE TABLE tags (id int, at datetime);',
-    };
-    computer.write(later);
-    const shown = textOf(await computer.push('shop'));
-    for (const name of Object.keys(later)) assert.ok(shown.includes(name), name);
-    for (const name of Object.keys(later)) computer.remove(name);
-    computer.write({ 'db/002_phone.sql': Object.values(PHONE).join() });
-    await deployQuickly();
-    assert.deepEqual(applied, ['002_phone.sql']);
   });
 
   it('the files of tests, of queries and of another app are not named', async (t) => {

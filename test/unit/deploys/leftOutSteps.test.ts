@@ -4,13 +4,12 @@ import { describe, it } from 'node:test';
 import { textOf, type Files } from './computer';
 import { deployWithSql, PHONE, USERS, WAYS } from './sqlSite';
 
-const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int, phone text);' };
 const CREATE = 'CREATE TABLE phones (phone text);';
 const COPY = 'INSERT INTO phones SELECT phone FROM users;';
 const DROP = 'ALTER TABLE users DROP COLUMN phone;';
 
-/** Each has the later files, those that the first button runs, and perhaps other first files. */
-const MOVES: Record<string, [Files, string[], Files?]> = {
+/** Each has the later files, and those that the first button runs. */
+const MOVES: Record<string, [Files, string[]]> = {
   'may undo another': [
     {
       'migrations/20240105_create.sql': CREATE,
@@ -19,26 +18,28 @@ const MOVES: Record<string, [Files, string[], Files?]> = {
     },
     ['20240105_create.sql'],
   ],
-  'is included': [
-    { 'migrations/002_move.sql': `${CREATE}\n\\ir ../db/copy.sql\n${DROP}`, 'db/copy.sql': COPY },
+  'is included': [{ 'migrations/002_move.sql': `${CREATE}\n\\ir ../db/copy.sql\n${DROP}`, 'db/copy.sql': COPY }, []],
+  'writes a password': [
+    { 'migrations/002_move.sql': `${COPY} UPDATE users SET password = 'x';`, 'migrations/003_drop.sql': DROP },
     [],
-    USERS,
   ],
-  'is named like sample data': [
-    { 'migrations/002_create.sql': CREATE, 'migrations/003_copy_tests.sql': COPY, 'migrations/004_drop.sql': DROP },
-    ['002_create.sql'],
-  ],
-  'is the first in its folder': [
-    { 'migrations/002_copy.sql': COPY, 'migrations/003_drop.sql': 'DROP TABLE users;' },
-    [],
+  'is outside "init"': [{ 'db/002_copy.sql': 'CALL copy_all();', 'migrations/003_drop.sql': 'DROP TABLE users;' }, []],
+  'has no number, and sorts last': [
+    {
+      'migrations/002_create.sql': CREATE,
+      'migrations/003_drop.sql': DROP,
+      'migrations/004_drop_fax.sql': 'ALTER TABLE users DROP COLUMN fax;',
+      'migrations/copy_phones.sql': COPY,
+    },
+    ['002_create.sql', '004_drop_fax.sql'],
   ],
 };
 
 for (const [writesAppFile, how] of WAYS)
   describe(`The first button, ${how},`, () => {
-    for (const [title, [files, expected, first = SCHEMA]] of Object.entries(MOVES))
+    for (const [title, [files, expected]] of Object.entries(MOVES))
       it(`drops no data if it leaves out the file that copies it, which ${title}`, async (t) => {
-        const { computer, applied, deployQuickly } = await deployWithSql(t, first, writesAppFile);
+        const { computer, applied, deployQuickly } = await deployWithSql(t, USERS, writesAppFile);
         computer.write(files);
         const question = textOf(await deployQuickly(), 'dialog');
         assert.deepEqual(applied, expected);
@@ -52,17 +53,10 @@ for (const [writesAppFile, how] of WAYS)
         'migrations/003_drop_fax.sql': 'ALTER TABLE users DROP COLUMN fax;',
         'rollbacks/004_undo_phone.sql': DROP,
         'scripts/2024-05-01_cleanup.sql': DROP,
+        'db/seed.sql': 'INSERT INTO users VALUES (1);',
         'sketch/migrations/001_all.sql': 'DROP TABLE IF EXISTS users; CREATE TABLE users (id int);',
       });
       await deployQuickly();
       assert.deepEqual(applied, ['003_drop_fax.sql']);
-    });
-
-    it('does not repeat a script for rows that the record of version 0.8.0 lacks', async (t) => {
-      const script = { 'data_migrations/001_cents.sql': 'UPDATE users SET id = id * 100;' };
-      const { database, applied, deployQuickly } = await deployWithSql(t, { ...SCHEMA, ...script }, writesAppFile);
-      database.record = database.record.filter((line) => line.includes('schema.sql'));
-      await deployQuickly();
-      assert.deepEqual(applied, []);
     });
   });

@@ -51,7 +51,10 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
     Object.assign(node.agent, { applySchema });
   }
   const confirm = answering('Deploy');
-  const shown = await computer.deploy('', (asked) => confirm(asked) ?? asked.choices.find((each) => each === answer));
+  const shown = await computer.deploy('', (asked) => {
+    const isAboutSql = asked.choices.includes('Dismiss');
+    return isAboutSql ? asked.choices[0] : (confirm(asked) ?? asked.choices.find((each) => each === answer));
+  });
   const first = { shown, applied: applied.splice(0) };
   computer.write({ code: 'new' });
   const deploy = (...answers: string[]) => computer.deploy('', answering(...answers));

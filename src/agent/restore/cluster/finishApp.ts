@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/release/deployNotes';
 import { furtherNameOf } from '../../../core/model/databaseNames';
 import { formatSize } from '../../../core/model/format';
+import { describeLackingSql } from '../../../core/model/restore';
 import { stepEvent, type Input, type Result } from '../../../protocol';
 import type { Agent, Handlers } from '../../apps/agent';
 import { changeApp, type Change, type Wanted } from '../../apps/change';
@@ -20,6 +21,7 @@ import { AgentError } from '../../errors';
 import { storeImage, type BlobSource } from '../../deploy/registry';
 import { planRoutes } from '../../router/routes';
 import type { Stream } from '../../stream';
+import { findLackingSteps } from '../database/lackingSql';
 import { appExists, savedAppOf, beginAppRestore } from './beginApp';
 import { endPause } from './endPause';
 import { findNameOwner, isUnfinished, readContents, listClusterBackups, readClusterBackup } from './findApps';
@@ -120,6 +122,7 @@ async function finishAppRestore(
       stream.signal,
     );
     await waitForCopies(agent, stream, name, tag);
+    notes.push(...describeLackingSql(await findLackingSteps(old, change.data)));
     // Without a restored database, a migration could only change one that the old cluster still uses.
     return { ...withImage(change, saved), skipsReleaseCommand: skipReleaseCommand || saved.databases.length === 0 };
   });

@@ -5,7 +5,8 @@ import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from
 import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';
 import { isSqlName, withTablesFirst } from '../sql/migrations';
-import { describeSql, hashOfSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
+import { findPasswordWriters } from '../sql/passwords';
+import { describeSql, hashOfCode, hashOfSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
 import { findUndoing } from '../sql/undoing';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import { initCommandsOf } from './fields';
@@ -148,7 +149,7 @@ async function listInit(project: SqlProject, file: AppFile, { key, init }: Decla
 
 /** A folder is advised only if it brings nothing else that would then run, such as sample data. `settled` are listed or skipped. */
 async function narrowEntries(project: SqlProject, notes: SqlNote[], settled: readonly string[]): Promise<SqlNote[]> {
-  const harmless = new Set([...settled, ...notes.flatMap(({ file, isNeeded }) => (isNeeded === true ? file : []))]);
+  const harmless = new Set([...settled, ...notes.flatMap(({ file, entry }) => (entry === undefined ? [] : file))]);
   const brought = new Map<string | undefined, SqlFile[]>();
   for (const { entry } of notes)
     if (entry?.endsWith('/') === true && project.failure === undefined && !brought.has(entry))
@@ -180,12 +181,12 @@ export async function readTables(
   const listed = [...listing.listed];
   const read = [...reader.files.values()];
   const covered = new Set([...seen.keys(), ...reader.files.keys(), ...skipped]);
-  const unlisted = await findUnlistedSql(project, file, app, { listed, covered });
+  const unlisted = await findUnlistedSql(project, file, app, covered);
   const settled = [...seen.keys(), ...skipped];
   // The app may apply its SQL itself, so it is only named if the database stays empty. Rows may be why the user has left it out.
   if (entries.length === 0) {
-    const needed = unlisted.flatMap(({ file: { kind, hasRows }, note }) =>
-      kind === 'tables' && !hasRows ? { ...note, doubt: undefined, isNeeded: true } : [],
+    const needed = unlisted.flatMap(({ file: { name, kind, hasRows }, note: { entry } }) =>
+      kind === 'tables' && !hasRows && entry !== undefined ? { file: name, entry, isNeeded: true } : [],
     );
     const notes = await narrowEntries(project, needed, settled);
     return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
@@ -196,12 +197,23 @@ export async function readTables(
   const forward = listed.filter((each) => !held.includes(each));
   const sql = expandIncludes(forward, read, skipped);
   const runs = new Set(sql.map((each) => each.file));
-  const others = [...held.filter(({ name }) => !runs.has(name)), ...unlisted.map((each) => each.file)];
+  const included = new Set(sql.map(({ includes }) => includes));
+  const samples = read.filter(({ name }) => !runs.has(name) && included.has(name));
+  const others = [
+    ...new Set([...held.filter(({ name }) => !runs.has(name)), ...samples, ...unlisted.map((each) => each.file)]),
+  ];
   const later = others.map(wholeText);
   const used = [...read.filter(({ name }) => runs.has(name)), ...others];
   const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfSql(text)]));
+  const codeHashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfCode(text)]));
+  const withPasswords = findPasswordWriters(read);
+  function noteOn(each: SqlFile): SqlNote[] {
+    if (samples.includes(each)) return [{ file: each.name, doubt: 'unlisted', isNeeded: true }];
+    if (undoing.has(each.name)) return [{ file: each.name, doubt: 'mayUndo' }];
+    return withPasswords.has(each.name) ? [{ file: each.name, doubt: 'mayBeScript' }] : [];
+  }
   const notes: SqlNote[] = [
-    ...read.flatMap(({ name }) => (undoing.has(name) ? ({ file: name, doubt: 'mayUndo' } as const) : [])),
+    ...read.flatMap(noteOn),
     ...missing.map((name) => ({ file: name, doubt: 'missing' }) as const),
     ...(await narrowEntries(
       project,
@@ -209,10 +221,7 @@ export async function readTables(
       settled,
     )),
   ];
-  const samples = read
-    .filter(({ name }) => !runs.has(name) && sql.some(({ includes }) => includes === name))
-    .map((each) => ({ ...wholeText(each), hash: hashOfSql(each.text) }));
-  const tables = { sql, scripts, hashes, later, notes, samples };
+  const tables = { sql, scripts, hashes, codeHashes, later, notes };
   if (base === undefined) return tables;
   const first = wholeText({ name: base, text: '' });
   return { ...tables, sql: [], later: [first, ...sql, ...later], hashes: { ...hashes, [base]: SKIPPED_HASH } };

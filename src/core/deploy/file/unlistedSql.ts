@@ -1,13 +1,13 @@
-/** Finds the SQL files that would change an app's tables, but that `init` does not cover. They never run in an empty database. */
+/** Finds the SQL files of an app that `init` does not cover. They run only if the user picks them. */
 import path from 'node:path';
 import type { ClusterError } from '../../model/errors';
-import { byNumbers, TABLE_LIMITS, type SqlDoubt, type SqlNote } from '../../model/tables';
+import { byNumbers, TABLE_LIMITS, type SqlNote } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
 import { isSampleData } from '../sql/includes';
-import { hasMigrationName, isSqlName, listMigrations, migrationFolderOf, SQL_SEARCH } from '../sql/migrations';
+import { hasMigrationName, isSqlName, migrationFolderOf, SQL_SEARCH } from '../sql/migrations';
 import { describeSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
-import { listStatements } from '../sql/statements';
+import { listStatements, onlyReads } from '../sql/statements';
 import { findUndoing } from '../sql/undoing';
 import type { AppFile, DeclaredApp } from './appFile';
 
@@ -30,8 +30,19 @@ export const peek = async ({ folders, top }: SqlProject, file: string): Promise<
 /** With a slash at its end, or empty for the top. */
 const placeOf = (given = '.'): string => path.posix.join(given, '/').replace(/^\.\/$/, '');
 
-const writes = ({ text }: SqlFile): boolean =>
-  listStatements(text).some(({ bare }) => /^(?:alter|drop|truncate|delete|update|merge|do|call)\b/.test(bare));
+const NAMED_PARAMETER = /(?:[=<>(,]|\b(?:like|limit|offset)) ?(?:\$\d|[:@][a-z_]|\?)/;
+
+/** The app runs these itself. */
+function hasOnlyQueries({ name, kind, flaw, text }: SqlFile): boolean {
+  if (kind === 'tables' || kind === 'changes' || kind === 'unread') return false;
+  if (kind === 'unfit' && flaw === undefined) return true;
+  const statements = listStatements(text);
+  return (
+    /(?<![a-z])quer(?:y|ies)(?![a-z])/i.test(name) ||
+    statements.every(onlyReads) ||
+    statements.some(({ bare }) => /^(?:select|with|insert|update|delete)\b/.test(bare) && NAMED_PARAMETER.test(bare))
+  );
+}
 
 /** The SQL of the project, without that in another app's folder or `init`. */
 async function readOwnSql(project: SqlProject, app: DeclaredApp, others: readonly DeclaredApp[]): Promise<SqlFile[]> {
@@ -56,52 +67,27 @@ async function readOwnSql(project: SqlProject, app: DeclaredApp, others: readonl
   return files;
 }
 
-/** `listed` are the files of `init`, and `covered` also has the names of those that it skips or includes. */
+/** `covered` has the names of the files that `init` lists, skips or includes. */
 export async function findUnlistedSql(
   project: SqlProject,
   { apps }: AppFile,
   app: DeclaredApp,
-  { listed, covered }: { readonly listed: readonly SqlFile[]; readonly covered: ReadonlySet<string> },
+  covered: ReadonlySet<string>,
 ): Promise<{ file: SqlFile; note: SqlNote }[]> {
   const others = apps.filter(({ key }) => key !== app.key);
   const all = await readOwnSql(project, app, others);
   const undoing = findUndoing(all);
-  const migrations = new Map(listMigrations(all, undoing).map(({ file, doubt }) => [file, doubt]));
-  const known = new Set(listed.flatMap(({ defines }) => defines));
-  const places = listed.map(({ name }) => placeOf(path.posix.dirname(name)));
-  /** A dump, or another version of the schema: it creates the same tables again, or stands alone in another folder. */
-  const isOtherSchema = ({ name, tables, needs }: SqlFile): boolean =>
-    tables.some((table) => known.has(table)) ||
-    (needs.length === 0 && places.length > 0 && !places.some((place) => name.startsWith(place)));
-  function isAddition(file: SqlFile): boolean {
-    const { name, kind, flaw, isDownward } = file;
-    if (kind === 'changes') return true;
-    if (kind === 'tables') return !isOtherSchema(file);
-    const isBeside = places.includes(placeOf(path.posix.dirname(name)));
-    if (flaw === 'otherDialect') return isBeside && !isDownward && !isOtherSchema(file);
-    if (!isBeside && !hasMigrationName(file)) return false;
-    return kind === 'rows' ? !isSampleData(file) : kind === 'other' && writes(file);
-  }
-  const withDatabase = others.filter(({ database }) => database !== undefined && database !== false);
-  const own = placeOf(app.folder);
-  const isOnlyForApp = ({ name }: SqlFile): boolean =>
-    withDatabase.every(({ folder }) => name.startsWith(own) && !placeOf(folder).startsWith(own));
 
-  function doubtOf(file: SqlFile): SqlDoubt | undefined {
-    if (file.flaw === 'otherDialect') return 'otherDialect';
-    // A release command may apply the file itself.
-    const isSure = migrations.has(file) && app.release === undefined && isOnlyForApp(file);
-    return migrations.get(file) ?? (undoing.has(file.name) ? 'mayUndo' : isSure ? undefined : 'unlisted');
+  function noteOn(file: SqlFile): SqlNote {
+    const { name, kind, flaw, hasPasswords } = file;
+    const doubt = kind === 'unread' ? 'tooLarge' : flaw === 'otherDialect' ? flaw : 'unlisted';
+    const isScript = undoing.has(name) || isSampleData(file) || hasPasswords;
+    // Without `init`, any file may be the schema.
+    const mayBelong = hasMigrationName(file) || kind === 'changes' || (kind === 'tables' && covered.size === 0);
+    const entry = doubt === 'unlisted' && mayBelong && !isScript ? (migrationFolderOf(name) ?? name) : undefined;
+    return { file: name, doubt, entry, isNeeded: true };
   }
   return all
-    .filter((file) => !covered.has(file.name) && (migrations.has(file) || isAddition(file)))
-    .map((file) => {
-      const doubt = doubtOf(file);
-      const isNews = file.defines.some((name) => !known.has(name));
-      const isWanted = doubt === undefined || doubt === 'unlisted' || (doubt === 'mayUndo' && isNews);
-      const mayBeWanted = doubt === 'otherDialect' || (doubt === 'mayBeScript' && !isSampleData(file));
-      const entry = isWanted || mayBeWanted ? (migrationFolderOf(file.name) ?? file.name) : undefined;
-      const isNeeded = isWanted && isNews && migrations.has(file);
-      return { file, note: { file: file.name, doubt, entry, ...(isNeeded && { isNeeded }) } };
-    });
+    .filter((file) => !covered.has(file.name) && !file.isDownward && !hasOnlyQueries(file))
+    .map((file) => ({ file, note: noteOn(file) }));
 }

@@ -2,7 +2,7 @@
 import { hashOf } from '../../model/hash';
 import { DUMP_ARCHIVE } from '../../model/tables';
 import { mayHaveLogins } from './logins';
-import { outlineOf } from './statements';
+import { codeOf, outlineOf } from './statements';
 
 export interface SqlFile {
   readonly name: string;
@@ -44,7 +44,7 @@ export interface SqlFile {
 /** Of goose, sql-migrate, dbmate, node-pg-migrate and tern. */
 const DOWN_PART =
   /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
-const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.undo\.|(?:^|\/)U\d+__/i;
+const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|s?\/)|\.undo\.|(?:^|\/)U\d+__/i;
 /** The number of a step whose title ends with such a word, as that of `002_drill_down.sql` does. */
 const TITLED_STEP =
   /^(?:.*\/)?(v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
@@ -87,7 +87,7 @@ const LISTED_COLUMN = /[(,] ?([\p{L}\w]+) /gu;
 /** In the name of a column, a key or a variable. */
 export const PASSWORD = /passw|(?<![a-z])(?:pass|pwd?|pin)(?![a-z])|pass_?(?:code|phrase|hash)|secret|api_?key/i;
 /** A hash of bcrypt, Argon2, scrypt or PBKDF2, a call that makes one, or a setting such as `('admin_password', 'x')`. */
-const WRITTEN_PASSWORD =
+export const WRITTEN_PASSWORD =
   /\$2[abxy]\$\d\d\$|\$argon2|\b(?:scrypt|pbkdf2\w{0,10})[:$]|\bcrypt\('|\('\w{0,40}password', ?'/i;
 
 const namesIn = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name);
@@ -157,8 +157,9 @@ export function describeSql(name: string, content: string | undefined, others: r
   };
 }
 
-/** The plan and deis.jsonc must agree on it, or a file would count as edited when an app changes from one to the other. */
+/** Databases have recorded these hashes, so they must never change. */
 export const hashOfSql = (text: string): string => hashOf(text.trim());
+export const hashOfCode = (text: string): string => hashOf(codeOf(text));
 
 /** `ignored` are the files and folders that git ignores. */
 export const isInIgnored = (file: string, ignored: readonly string[]): boolean =>

@@ -44,6 +44,13 @@ const splitStatements = (sql: string): string[] =>
     .pieces.flatMap(({ kind, text }) => (kind === 'statement' ? withoutComments(decode(text)).slice(0, -1) : []))
     .filter((text) => text.trim() !== '');
 
+/** A file without its comments and its layout. */
+export const codeOf = (sql: string): string =>
+  splitFile(sql)
+    .pieces.flatMap(({ kind, text }) => (kind === 'gap' ? [] : kind === 'statement' ? uncommented(text) : text))
+    .join('')
+    .replaceAll(/[ \t\r\n]+|;+$/g, '');
+
 /** All that a file does at once, on one line and in lower case. It has no comments, strings, rows or bodies of functions. */
 export function outlineOf(sql: string): string {
   const outline = (code: string, runsBodies = false): string =>
@@ -58,6 +65,9 @@ export function outlineOf(sql: string): string {
   });
   return simplify(decode(parts.join('') + outline(unclosed)));
 }
+
+/** The name of the function or procedure that it creates. */
+export const routineOf = ({ bare }: Statement): string | undefined => ROUTINE.exec(bare)?.[1];
 
 /** `routines` has what each function removes, by its name. It gains the functions that `sql` creates. */
 export function listStatements(sql: string, routines = new Map<string, string>()): Statement[] {
@@ -97,12 +107,33 @@ const ACCOMPANIES =
 
 const removes = ({ bare }: Statement): boolean => REMOVES.test(bare);
 
+const RENAMES_OR_OVERWRITES =
+  /^(?:alter|do)\b.*\b(?:rename|set schema) |^(?:(?:do|with|merge)\b.*\b)?update [^;]{0,200}?\bset /;
+
+/** The running code may miss what it takes away. */
+export const isRisky = (statement: Statement): boolean =>
+  removes(statement) || RENAMES_OR_OVERWRITES.test(statement.bare);
+
 export const losesData = ({ bare }: Statement): boolean =>
   REMOVES.test(bare) && REMOVES.test(bare.replaceAll(KEEPS_DATA, ''));
 
 export const onlyRemove = (statements: readonly Statement[]): boolean =>
   statements.some(removes) &&
   statements.every((each) => (removes(each) ? !BUILDS.test(each.bare) : ACCOMPANIES.test(each.bare)));
+
+function withoutParentheses(text: string): string {
+  let depth = 0;
+  return text.replaceAll(/[()]|[^()]+/g, (part) => {
+    depth += Number(part === '(') - Number(part === ')');
+    return part === '(' && depth === 1 ? '()' : depth === 0 && part !== ')' ? part : '';
+  });
+}
+
+/** A SELECT that only calls a function, such as `setval`, is run for its effect. */
+export const onlyReads = ({ bare }: Statement): boolean =>
+  /^(?:\(|(?:select|with|explain|show|table|values|set|begin|commit)\b)/.test(bare) &&
+  !/(?<!\bfor |\bkey )\b(?:into|update|delete)\b/.test(bare) &&
+  !/^select (?:[^ ]+ ?\(\)$|(?:\w+\.)?setval\b)/.test(withoutParentheses(bare));
 
 const TABLE = String.raw`(?:if (?:not )?exists )?(?:only )?(?:public\.)?([^ (;]+)`;
 const CREATED = new RegExp(`^create (?:\\w+ )?(?:table|view) ${TABLE}`);
@@ -119,21 +150,21 @@ function shorten(text: string): string {
   if (text.length <= MAX_SHOWN) return text;
   if (/^(?:drop|truncate)\b/i.test(text))
     return text.length <= MAX_SHOWN_OF_DROP ? text : `${text.slice(0, MAX_SHOWN_OF_DROP)} …`;
-  const places = text.match(/(?<!^|\bon )\b(?:drop|truncate|delete)\b[^,;]{0,80}/gi) ?? [];
+  const places = text.match(/(?<!^|\bon )\b(?:drop|truncate|delete|rename)\b[^,;]{0,80}/gi) ?? [];
   return `${[text.slice(0, MAX_SHOWN / 2), ...places.slice(0, 20)].join(' … ')} …`;
 }
 
 /** What the user should know before the texts run. An index on a table that they create blocks no writes. */
-export function listEffects(texts: readonly SqlText[]): Pick<SqlOffer, 'removing' | 'blocking'> {
+export function listEffects(texts: readonly SqlText[]): Pick<SqlOffer, 'risky' | 'blocking'> {
   const created = new Set<string>();
   const routines = new Map<string, string>();
-  const effects = { removing: [] as SqlEffect[], blocking: [] as SqlEffect[] };
+  const effects = { risky: [] as SqlEffect[], blocking: [] as SqlEffect[] };
   for (const { file, text } of texts)
     for (const each of listStatements(text, routines)) {
       const effect = { file, statement: shorten(each.text) };
       const table = each.bare.includes(' if not exists ') ? undefined : CREATED.exec(each.bare)?.[1];
       if (table !== undefined) created.add(table);
-      if (removes(each)) effects.removing.push(effect);
+      if (isRisky(each)) effects.risky.push(effect);
       const indexed = INDEXED.exec(each.bare);
       if (indexed !== null && !created.has(indexed[1] ?? indexed[2] ?? '')) effects.blocking.push(effect);
     }

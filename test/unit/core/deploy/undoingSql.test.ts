@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SchemaAdapter } from '../../../../src/agent/database/dumps/adaptSchema';
+import { findLackingSql } from '../../../../src/agent/restore/database/lackingSql';
 import { withoutUnusablePasswords } from '../../../../src/core/deploy/guess/plan/rules/tableDoubts';
 import { describeSql } from '../../../../src/core/deploy/sql/sqlFile';
+import { offerSql } from '../../../../src/core/deploy/sql/offer';
+import { findPasswordWriters } from '../../../../src/core/deploy/sql/passwords';
 import { listEffects } from '../../../../src/core/deploy/sql/statements';
 import { findUndoing } from '../../../../src/core/deploy/sql/undoing';
 
@@ -13,49 +16,22 @@ const DROP = 'BEGIN;\nALTER TABLE users DROP COLUMN fax;\nCOMMIT;';
 const PROJECTS: Record<string, Record<string, [text: string, verdict?: string]>> = {
   'a twin in the same folder': { 'm/002_fax.sql': [ADD], 'm/002_fax_reverse.sql': [DROP, 'undoes'] },
   'a twin in the folder of its step': { 'm/002_fax/up.sql': [ADD], 'm/002_fax/back.sql': [DROP, 'undoes'] },
-  'a folder that mirrors the steps': {
-    'm/002_no_fax.sql': [DROP],
-    'zurueck/001.sql': ['DROP TABLE users;', 'undoes'],
-    'zurueck/002.sql': [ADD, 'undoes'],
-  },
-  'a twin below that brings a column back': {
-    'm/002_no_fax.sql': [DROP],
-    'm/rollbacks/002_no_fax.sql': [ADD, 'mayUndo'],
-  },
+  'a twin in another folder': { 'm/zurueck/001.sql': ['DROP TABLE users;', 'undoes'] },
+  'a folder that is named as downward': { 'm/002_no_fax.sql': [DROP], 'm/rollbacks/002_no_fax.sql': [ADD] },
   'two steps of one day': { 'm/20240105_a.sql': ['CREATE TABLE a ();'], 'm/20240105_b.sql': [DROP, 'mayUndo'] },
-  'the same number in another sequence': { 'm/002_no_fax.sql': [DROP], 'stats/002_a.sql': ['CREATE TABLE a ();'] },
+  'two branches that have taken one number': { 'm/002_a.sql': ['CREATE TABLE a ();'], 'm/002_fax.sql': [ADD] },
+  'sample data with the same number': { 'm/002_no_fax.sql': [DROP], 'seeds/002.sql': ['INSERT INTO a VALUES (1);'] },
   "Flyway's undo": { 'm/V2__no_fax.sql': [DROP], 'm/U2__no_fax.sql': [ADD] },
-  'a downward twin without numbers': { 'm/no_fax.up.sql': [DROP], 'm/no_fax.down.sql': [ADD] },
   'a third file beside a pair': {
     'm/002_fax.up.sql': [ADD],
     'm/002_fax.down.sql': [DROP],
     'm/002_oops.sql': [DROP, 'undoes'],
   },
-  'a twin with a longer name that brings a column back': {
-    'm/002_no_fax.sql': [DROP, 'mayUndo'],
-    'm/002_no_fax_reverse.sql': [ADD, 'mayUndo'],
+  'a twin that undoes a renaming': {
+    'm/002_tel.sql': ['ALTER TABLE users RENAME fax TO tel;', 'mayUndo'],
+    'm/002_tel_back.sql': ['ALTER TABLE users RENAME tel TO fax;', 'mayUndo'],
   },
-  'a twin elsewhere that brings back the column of an earlier step': {
-    'm/002_fax.sql': [ADD],
-    'm/003_no_fax.sql': [DROP],
-    'zurueck/003.sql': [ADD, 'mayUndo'],
-  },
-  'migrations that begin by dropping a column': {
-    'migrations/002_no_fax.sql': [DROP, 'mayUndo'],
-    'migrations/003_fax.sql': [ADD],
-    'zurueck/002_no_fax.sql': [ADD, 'mayUndo'],
-    'zurueck/003_fax.sql': [DROP, 'undoes'],
-  },
-  'scripts that undo a renaming': {
-    'migrations/002_tel.sql': ['ALTER TABLE users RENAME fax TO tel;'],
-    'migrations/rollback_002.sql': ['ALTER TABLE users RENAME tel TO fax;', 'mayUndo'],
-    'rollbacks/002_tel.sql': ['ALTER TABLE users RENAME tel TO fax;', 'mayUndo'],
-  },
-  'a column that moves to another table on the same day': {
-    'm/20240105_a.sql': ['CREATE TABLE faxes (fax text);'],
-    'm/20240105_b.sql': [DROP, 'mayUndo'],
-  },
-  'a sequence that has reached 99': { 'm/098_fax.sql': [ADD], 'm/099_no_fax.sql': [DROP] },
+  'a step with a number of its own': { 'm/002_fax.sql': [ADD], 'm/003_undo_fax.sql': [DROP] },
   'scripts outside the sequence': {
     'm/999_wipe.sql': ['TRUNCATE users;', 'mayUndo'],
     'm/all.sql': ["DO $$ BEGIN EXECUTE 'DROP TABLE ' || 'users'; END $$;", 'undoes'],
@@ -67,7 +43,7 @@ const PROJECTS: Record<string, Record<string, [text: string, verdict?: string]>>
 
 describe('A SQL file that undoes another', () => {
   for (const [title, project] of Object.entries(PROJECTS))
-    it(`is judged by its place: ${title}`, () => {
+    it(`is known by its number: ${title}`, () => {
       const files = Object.entries<(typeof project)[string]>({
         'm/001_users.sql': ['CREATE TABLE users (id int);'],
         ...project,
@@ -80,10 +56,65 @@ describe('A SQL file that undoes another', () => {
     });
 });
 
+it('A step writes a password only if its own text shows one', () => {
+  const schema = `CREATE TABLE users (name text, password text); CREATE TABLE tags (name text);
+    CREATE FUNCTION add_user(name text, password text) RETURNS void AS $$ INSERT INTO users VALUES ($1, $2) $$;`;
+  const writing = [
+    "INSERT INTO users VALUES ('admin', 'admin')",
+    `INSERT INTO public."Staff" ("passwordHash") SELECT 'x' WHERE true`,
+    "INSERT INTO konten VALUES ('a', '$argon2id$v=19$abc')",
+    'COPY users FROM stdin;\nadmin\tadmin\n\\.\n',
+    "UPDATE users SET name = 'a', password = md5('x')",
+    "UPDATE users SET (name, password) = ('a', 'x')",
+    "DO $$ BEGIN INSERT INTO users (name, password) VALUES ('a', 'x'); END $$",
+    "SELECT add_user('admin', 'admin')",
+  ];
+  const others = [
+    'ALTER TABLE staff ADD password text',
+    "INSERT INTO tags VALUES ('password')",
+    'INSERT INTO staff (name, password) SELECT name, password FROM users',
+    "UPDATE users SET password_hash = password, name = 'a' WHERE password <> 'x'",
+    "-- INSERT INTO users VALUES ('admin', '$2b$10$abc');\nSELECT 1",
+  ];
+  const files = [schema, ...writing, ...others].map((text) => ({ ...describeSql('1.sql', text), name: text }));
+  assert.deepEqual([...findPasswordWriters(files)], writing);
+});
+
+it('The work of an offer grows in line with the number of files', () => {
+  function countReads(count: number): number {
+    let reads = 0;
+    const names = Array.from({ length: count }, (_, index) => `m/${index + 1}.sql`);
+    const sql = names.map((name) => ({
+      firstLine: 1,
+      text: DROP,
+      get file() {
+        reads += 1;
+        return name;
+      },
+    }));
+    const hashes = Object.fromEntries(names.map((name) => [name, name]));
+    offerSql({ sql, scripts: [], hashes }, { added: names.slice(1), unknown: [], earlier: [] });
+    return reads;
+  }
+  assert.ok(countReads(400) < 5 * countReads(100));
+});
+
+it('A restore names the SQL files that the current data has got, and the restored data has not', () => {
+  const linesOf = (...files: string[]) => files.map((file) => JSON.stringify({ state: 'ran', file, hash: file }));
+  const names = ['1.sql', '2.sql', 'fix.sql', 'seed.sql', '3.sql'];
+  const app = { tableHashes: Object.fromEntries(names.map((name) => [name, name])) };
+  const current = linesOf('1.sql', '2.sql', 'fix.sql');
+  assert.deepEqual(findLackingSql(app, current, linesOf('1.sql')), ['2.sql', 'fix.sql']);
+  assert.deepEqual(findLackingSql(app, current, current), []);
+  assert.deepEqual(findLackingSql(app, [], linesOf('1.sql')), ['2.sql', '3.sql']);
+  // Nothing is known about a dump from another host.
+  assert.deepEqual(findLackingSql(app, current, []), []);
+});
+
 describe('The statements of a new SQL file', () => {
   const effectsOf = (text: string) => listEffects([{ file: 'a.sql', firstLine: 1, text }]);
 
-  it('are shown if they drop or empty something', () => {
+  it('are shown if they drop, rename or overwrite something', () => {
     const shown = [
       'ALTER TABLE "a;b" ADD c int, DROP d',
       'WITH old AS (DELETE FROM a RETURNING *) INSERT INTO b TABLE old',
@@ -93,6 +124,8 @@ describe('The statements of a new SQL file', () => {
       'DO $$ BEGIN UPDATE a SET b = NULL; END $$',
       "DO $$ BEGIN RAISE NOTICE '-- Now'; DROP TABLE a; END $$",
       'ALTER TABLE a ALTER b TYPE int USING NULL',
+      "UPDATE a SET b = 'c' WHERE b = ''",
+      'ALTER TABLE a RENAME b TO c',
       'SELECT f()',
       `DROP TABLE ${'other, '.repeat(30)}users`,
     ];
@@ -100,22 +133,22 @@ describe('The statements of a new SQL file', () => {
       "-- It's no DROP TABLE a;\nINSERT INTO a VALUES ('; DROP TABLE a', E'\\'; DROP TABLE a')",
       'ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b ON DELETE CASCADE',
       'CREATE FUNCTION f() RETURNS void AS $$ BEGIN NULL; DELETE FROM a; END $$ LANGUAGE plpgsql',
-      "UPDATE a SET b = 'c' WHERE b = ''",
+      'INSERT INTO a VALUES (1) ON CONFLICT DO NOTHING',
       "COPY a FROM stdin;\nit's; DROP TABLE a\n\\.\n",
     ];
     assert.deepEqual(
-      effectsOf([...others, ...shown].join(';\n')).removing.map(({ statement }) => statement),
+      effectsOf([...others, ...shown].join(';\n')).risky.map(({ statement }) => statement),
       shown,
     );
     assert.match(
-      effectsOf(`ALTER TABLE a ${'ADD b int, '.repeat(50)}DROP COLUMN c`).removing[0]?.statement ?? '',
+      effectsOf(`ALTER TABLE a ${'ADD b int, '.repeat(50)}DROP COLUMN c`).risky[0]?.statement ?? '',
       /^ALTER TABLE a .{0,80} … DROP COLUMN c/,
     );
   });
 
   it('are not hidden by a comment', () => {
     for (const comment of ['/* a /* b */ c */', '-- It reads from stdin\nSELECT 1;'])
-      assert.deepEqual(effectsOf(`${comment} DROP TABLE a;`).removing, [{ file: 'a.sql', statement: 'DROP TABLE a' }]);
+      assert.deepEqual(effectsOf(`${comment} DROP TABLE a;`).risky, [{ file: 'a.sql', statement: 'DROP TABLE a' }]);
   });
 
   it('are those that run', () => {
@@ -131,7 +164,7 @@ describe('The statements of a new SQL file', () => {
       const adapter = new SchemaAdapter('own', true);
       adapter.add({ file: 'a.sql', firstLine: 1, text });
       const ran = adapter.statements.flatMap((each) => /^(?:DROP|DELETE)[^;]*/.exec(each.text) ?? []);
-      assert.deepEqual([effectsOf(text).removing.map(({ statement }) => statement), ran], [removing, removing], text);
+      assert.deepEqual([effectsOf(text).risky.map(({ statement }) => statement), ran], [removing, removing], text);
     }
   });
 

@@ -1,0 +1,37 @@
+/** What a push does about the SQL steps that its app's database lacks. It decides before the build. */
+import { offerSql } from '../../core/deploy/sql/offer';
+import { answerTo, describeRefusal } from '../../core/deploy/sql/withoutUser';
+import {
+  listSqlFiles,
+  SQL_ORDERS,
+  type OpenSqlFiles,
+  type SqlAnswer,
+  type SqlFileHash,
+  type SqlOrder,
+  type Tables,
+} from '../../core/model/tables';
+import { AgentError } from '../errors';
+import { readPushOptions } from './history';
+
+function readOrder(): SqlOrder | undefined {
+  const given = new Set(readPushOptions().filter((option) => /^sql(?:=|$)/.test(option)));
+  const order = SQL_ORDERS.find((each) => given.has(`sql=${each}`));
+  if (given.size === Number(order !== undefined)) return order;
+  throw new AgentError('invalidInput', 'Nothing was deployed. Push with either -o sql=apply or -o sql=skip.');
+}
+
+/** @throws AgentError invalidInput if there are new steps, and the push says nothing about them */
+export async function answerForPush(
+  app: string,
+  tables: Tables | undefined,
+  askForOpen: (files: SqlFileHash[]) => Promise<OpenSqlFiles | undefined>,
+): Promise<SqlAnswer | undefined> {
+  const order = readOrder();
+  const files = tables === undefined ? [] : listSqlFiles(tables);
+  const open = files.length < 2 ? undefined : await askForOpen(files);
+  if (tables === undefined || open === undefined) return undefined;
+  const offer = offerSql(tables, open);
+  const refusal = order === undefined ? describeRefusal(app, offer, (each) => `push with -o sql=${each}`) : undefined;
+  if (refusal !== undefined) throw new AgentError('invalidInput', refusal);
+  return answerTo(offer, order);
+}

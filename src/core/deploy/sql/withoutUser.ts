@@ -1,0 +1,29 @@
+/** A push or a program must say what happens to new steps, because its code may need them. */
+import { joinNames } from '../../model/format';
+import type { SqlAnswer, SqlOffer, SqlOrder } from '../../model/tables';
+
+const MAX_NAMED = 20;
+
+/** `spell` says how the caller gives an order, as in "push with -o sql=skip". Undefined if the release may go on. */
+export function describeRefusal(
+  app: string,
+  { steps = [], risky }: SqlOffer,
+  spell: (order: SqlOrder) => string,
+): string | undefined {
+  if (steps.length === 0) return undefined;
+  const it = steps.length === 1 ? 'it' : 'them';
+  const riskyFiles = new Set(risky.map(({ file }) => file));
+  const risks = steps.filter((file) => riskyFiles.has(file));
+  return [
+    `Nothing was released, because the database of ${app} has not got ${joinNames(steps, MAX_NAMED)}, and the new code may need ${it}.`,
+    ...(risks.length > 0 ? [`Statements in ${joinNames(risks, MAX_NAMED)} drop, rename or overwrite something.`] : []),
+    `To apply ${it} before the release, ${spell('apply')}.`,
+    `To release without ${it} this once, ${spell('skip')}.`,
+    'To dismiss a file that you have applied by hand, run Deploy This Folder in the window.',
+  ].join(' ');
+}
+
+export const answerTo = ({ steps = [] }: SqlOffer, order: SqlOrder | undefined): SqlAnswer => ({
+  apply: order === 'apply' ? steps : [],
+  dismiss: [],
+});

@@ -4,7 +4,6 @@ import { asGiven, type SourceRequest } from '../../src/core/deploy/flow/shared/d
 import type { Flow } from '../../src/core/deploy/flow/shared/flow';
 import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
 import { addStores } from '../../src/core/deploy/flow/shared/addStores';
-import type { Step } from '../../src/core/deploy/guess/plan/plan';
 import type { FoundApp } from '../../src/ui/calls/findApp';
 import { userQuestions } from '../../src/ui/deploy/userQuestions';
 import { warnAboutFolder } from '../../src/ui/folders/addFolder';
@@ -19,7 +18,7 @@ export const fakeRun =
 /** Runs the step of a deploy that adds the stores, for a plan with this one line. */
 export function addPlanned(
   { core, cluster, app }: FoundApp,
-  step: Step,
+  step: { kind: 'database'; names: readonly string[]; hasVector: boolean } | { kind: 'folder'; path: string },
   by: 'user' | 'program' = 'user',
 ): Promise<void> {
   const display = { step: withProgress, addedFolder: warnAboutFolder };

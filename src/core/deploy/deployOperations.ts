@@ -12,12 +12,11 @@ import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
 import { programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
-import { readFolder as readRequested, readPlan } from './flow/plan/readPlan';
+import { describeDraftForProgram } from './flow/plan/forProgram';
 import { readingOnce } from './flow/readOnce';
 import { readDrafts } from './flow/plan/readDrafts';
 import { readEnvValues } from './guess/plan/read/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
-import type { Plan } from './guess/plan/plan';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
 import type { WindowsScripts } from '../model/deployFailure';
 import { APP_FILE } from '../model/appFile';
@@ -66,10 +65,8 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       return deployed;
     },
     /** The plan that `run` would begin with. It changes nothing. */
-    async readPlan(request: FolderRequest & { readonly app: string }, caller: DeployCaller): Promise<Plan> {
-      const flow = flowOf(caller);
-      return (await readPlan(flow, request, await readRequested(flow, request))).plan;
-    },
+    readPlan: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
+      describeDraftForProgram(flowOf(caller), request),
     /** What the folder's deis.jsonc would change. Undefined: it has none. It changes nothing. */
     async readFile(request: FolderRequest & { readonly app: string }, caller: DeployCaller) {
       const flow = flowOf(caller);

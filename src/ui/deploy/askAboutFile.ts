@@ -25,7 +25,7 @@ const WITHHELD = { example: 'is only an example, which others know too', develop
 /** `own` is what the chosen .env file has for it. */
 function askForSecret(
   rules: AppRules,
-  { app, name, canGenerate }: OpenSecret,
+  { app, name, canGenerate, cause: why = '' }: OpenSecret,
   own: OwnValue | undefined,
 ): Thenable<string | undefined> {
   const otherwise = canGenerate
@@ -34,7 +34,7 @@ function askForSecret(
   const cause = canGenerate
     ? `${app} has a database already, whose data may need the earlier value.`
     : own?.withheld === undefined
-      ? `${APP_FILE} asks for it.`
+      ? `${why === '' ? `${APP_FILE} asks for it` : why}.`
       : `The value in ${own.source} ${WITHHELD[own.withheld]}.`;
   return showInputBox({
     title: `${name} for ${app}`,
@@ -88,47 +88,81 @@ function describeOffer(button: string, { values }: OwnChoice): string {
 }
 
 /** A dialog shows only the first lines, so what becomes public and what runs comes before the values. */
-function listChanges({ changes }: FileProposal): string[] {
+export function listChanges({ changes }: FileProposal, commands: readonly string[] = []): string[] {
   const isMinor = ({ kind, isRefused, difference }: (typeof changes)[number]): boolean =>
     isRefused !== true &&
     difference?.verdict !== 'conflict' &&
     ['value', 'secret', 'buildValue', 'count', 'stop', 'health', 'sticky', 'internalName'].includes(kind);
-  return changes.toSorted((a, b) => Number(isMinor(a)) - Number(isMinor(b))).map(({ app, text }) => `${app}: ${text}.`);
+  const list = (areMinor: boolean): string[] =>
+    changes.filter((each) => isMinor(each) === areMinor).map(({ app, text }) => `${app}: ${text}.`);
+  return [...list(false), ...commands, ...list(true)];
 }
 
-/** Undefined: cancelled. */
-export async function askAboutFile(
-  services: Services,
+interface Dialog<Other> {
+  readonly question: string;
+  /** The button that applies the whole file. */
+  readonly apply: string;
+  readonly others?: readonly Other[];
+  /** The first button sends `.env`, if that has a value which the deploy would have to ask for. */
+  readonly prefersOwn?: boolean;
+  /** Calls `open` with the lines that the dialog shows. */
+  readonly show: (open: (lines: readonly string[]) => Thenable<string | undefined>) => Thenable<string | undefined>;
+}
+
+/** A copy for staging must not get the keys of production by the first button. */
+const savesQuestion = ({ values }: OwnChoice): boolean =>
+  values.some(({ isAsked, withheld }) => isAsked && withheld === undefined) &&
+  !values.some(({ name, source }) => !isPublicName(name) && /\.prod(?:uction)?\b/.test(source));
+
+/** The confirmation of a file, and of a draft. Undefined: cancelled. */
+export async function askToApply<Other extends string>(
   rules: AppRules,
   proposal: FileProposal,
-  cluster: ClusterSnapshot | undefined,
-): Promise<FileAnswer | undefined> {
-  const { app, isReleased, secrets, ownValues } = proposal;
-  const apply = isReleased ? APPLY : 'Deploy';
+  { question, apply, others = [], prefersOwn = false, show }: Dialog<Other>,
+): Promise<FileAnswer | Other | undefined> {
+  const { secrets, ownValues } = proposal;
   const canKeep = hasConflicts(proposal);
   const withOwn = new Map(
     ownValues.map((choice) => [`${canKeep ? 'Keep, and Deploy' : apply} with ${choice.file}`, choice]),
   );
-  const question = isReleased
-    ? `${APP_FILE} differs from what ${app} has. Apply the changes?`
-    : `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} as ${APP_FILE} says?`;
-  const buttons = [
-    ...(canKeep ? [KEEP, ...withOwn.keys(), apply] : [apply, ...withOwn.keys()]),
+  const first = prefersOwn ? [...withOwn].filter(([, choice]) => savesQuestion(choice)).slice(0, 1) : [];
+  const buttons = new Set([
+    ...(canKeep ? [KEEP, ...withOwn.keys(), apply] : [...first.map(([button]) => button), apply, ...withOwn.keys()]),
     ...(canDecline(proposal) ? [WITHOUT] : []),
-  ];
+    ...others,
+  ]);
   const offer = [
     ...(canKeep
       ? ['', `"${KEEP}" applies the rest of the file. "${apply}" also replaces what was set in the cluster.`]
       : []),
     ...[...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice)]),
   ];
-  const answer = await askAboutChanges(services, app, listChanges(proposal), (shown) =>
+  const answer = await show((shown) =>
     showInfo(question, { modal: true, detail: [...shown, ...offer].join('\n') }, ...buttons),
   );
   if (answer === undefined) return undefined;
+  const other = others.find((each) => each === answer);
+  if (other !== undefined) return other;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
   const keepsOwn = canKeep && answer !== apply;
   const open = secrets.filter(({ wasRemoved = false }) => !(keepsOwn && wasRemoved));
   const values = await askForSecrets(rules, open, withOwn.get(answer)?.values ?? []);
   return values && { choice: keepsOwn ? 'keepsOwn' : 'accepted', values };
+}
+
+/** Undefined: cancelled. */
+export function askAboutFile(
+  services: Services,
+  rules: AppRules,
+  proposal: FileProposal,
+  cluster: ClusterSnapshot | undefined,
+): Promise<FileAnswer | undefined> {
+  const { app, isReleased } = proposal;
+  return askToApply<never>(rules, proposal, {
+    question: isReleased
+      ? `${APP_FILE} differs from what ${app} has. Apply the changes?`
+      : `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} as ${APP_FILE} says?`,
+    apply: isReleased ? APPLY : 'Deploy',
+    show: (open) => askAboutChanges(services, app, listChanges(proposal), open),
+  });
 }

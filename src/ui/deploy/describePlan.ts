@@ -1,4 +1,7 @@
-import { nodeMbFor, type Line, type Plan, type Note } from '../../core/deploy/guess/plan/plan';
+import { nodeMbOf } from '../../core/deploy/file/forProgram';
+import type { ProposedDraft } from '../../core/deploy/flow/shared/deployment';
+import type { Note } from '../../core/deploy/guess/frameworks/framework';
+import { APP_FILE } from '../../core/model/appFile';
 import { formatMb } from '../../core/model/format';
 import { describeDockerfile } from './offerDockerfile';
 
@@ -8,30 +11,28 @@ export const asText = (text: string): string => text.replaceAll(/\s+/g, ' ').rep
 const withSource = ({ text, source }: Note): string =>
   `- ${asText(text)}${source === '' ? '' : ` — _${asText(source)}_`}`;
 
-export const stateOf = ({ isChosen, isDone, kind, question }: Line): string => {
-  if (isChosen) return isDone && kind !== 'app' ? 'already set' : '';
-  return question?.isAnswered === false ? 'you will be asked' : 'not chosen';
-};
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [`## ${title}`, lines.join('\n')];
 
-/** `cluster` is absent if it is still to be created. */
-export function describePlan(plan: Plan, cluster: string | undefined): string {
-  const { app, lines, leftOut, refusals, warnings } = plan;
-  const section = (title: string, notes: readonly Note[]): string[] =>
-    notes.length === 0 ? [] : [`## ${title}`, notes.map(withSource).join('\n')];
-  const row = (line: Line): string => {
-    const text = asText(line.text);
-    const state = stateOf(line);
-    const reason = line.kind === 'process' && line.source === '' ? 'The default' : asText(line.source);
-    return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${reason} |`;
-  };
-  const nodeMb = nodeMbFor(plan);
+/** `cluster` is absent if it is still to be created. No line of the file can end its fence, because none begins with a backtick. */
+export function describePlan(
+  { app, draft, proposal, refusals, warnings }: ProposedDraft,
+  changes: readonly string[],
+  cluster: string | undefined,
+): string {
+  const nodeMb = proposal && nodeMbOf(proposal);
   const size = nodeMb === undefined ? '' : `, whose nodes get ${formatMb(nodeMb)} of memory because of the database`;
+  const notices = proposal?.notices.map((text) => ({ text, source: '' })) ?? [];
   return [
     `# Plan for ${app}`,
     `The app will be deployed to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,
-    ['| What the app gets | Because of |', '| --- | --- |', ...lines.map(row)].join('\n'),
-    ...section("What won't work", [...refusals, ...warnings]),
-    ...section('Left out', leftOut),
-    ...lines.flatMap((line) => (line.kind === 'dockerfile' ? describeDockerfile(line.drafts[0]) : [])),
+    ...section("What won't work", [...refusals, ...warnings, ...notices].map(withSource)),
+    ...section(APP_FILE, ['```jsonc', `${draft.text}\`\`\``]),
+    ...section('Left out', draft.leftOut.map(withSource)),
+    ...section(
+      'What the deploy does',
+      changes.map((text) => withSource({ text, source: '' })),
+    ),
+    ...new Set([...draft.dockerfiles.values()].map((each) => describeDockerfile(each.draft))),
   ].join('\n\n');
 }

@@ -1,6 +1,6 @@
 /** What a model is told of a folder, by `deis_plan` and by the prompt alike: its plan, and the drafts of the files that it lacks. */
 import type { DraftedFiles } from '../../core/deploy/flow/plan/readDrafts';
-import type { Note } from '../../core/deploy/guess/plan/plan';
+import type { Note } from '../../core/deploy/guess/frameworks/framework';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/appFile';
@@ -28,7 +28,7 @@ export async function readFolderPlan(services: Services, where: object): Promise
 }
 
 export const appsOf = (plan: Plan): string[] =>
-  'file' in plan ? [...plan.apps] : [...new Set(plan.lines.flatMap(({ app, isChosen }) => (isChosen ? app : [])))];
+  'apps' in plan ? [...plan.apps] : [...new Set(plan.lines.map(({ app }) => app))];
 
 const listed = (label: string, notes: readonly Note[]): string[] =>
   notes.map(({ text, source }) => `${label}: ${text}${source === '' ? '' : ` (${source})`}`);

@@ -6,12 +6,11 @@ import { createRequire } from 'node:module';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { chosenLines } from '../../../src/core/deploy/guess/plan/plan';
 import { eventually } from '../rig/eventually';
 import { NPM_PACKAGES, serveNpmPackages } from '../rig/npmPackages';
 import { context, type OpenCluster } from '../rig/window';
 import { deploy, destroyApps, folderOf, visit } from '../apps/apps';
-import { deployPlan, planOf } from '../deploy/firstDeploy';
+import { deployPlan, runPlan } from '../deploy/firstDeploy';
 import { deployWritten, fixturePath } from '../deploy/written';
 import { openBuildCluster } from './cluster';
 
@@ -143,8 +142,8 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     await assert.rejects(deployPlan(cluster, 'bot', folder), { fix });
     await operator.apps.setSettings(id, 'bot', { commands: [`worker: ${fix.command}`] }, context);
     assert.ok((await deploy(cluster, 'bot', { kind: 'docker', folder, counts: { web: 0, worker: 1 } })).hasOnlyWorkers);
-    const [{ deploys } = assert.fail()] = chosenLines(await planOf(cluster, 'bot', folder), 'app');
-    assert.ok((await deploy(cluster, 'bot', deploys ?? assert.fail())).hasOnlyWorkers);
+    const [again] = await runPlan(cluster, 'bot', folder, (_deployment, work) => work({ ...context, write() {} }), {});
+    assert.ok(again?.hasOnlyWorkers);
   });
 
   it('static files are served with their types on any PORT, but not the Dockerfile, .env or .git', async () => {

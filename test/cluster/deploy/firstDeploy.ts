@@ -5,7 +5,6 @@ import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
-import { chosenLines, type Plan } from '../../../src/core/deploy/guess/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { deploy } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -42,10 +41,6 @@ export function edit(file: string, from: string | RegExp, to: string): void {
   const text = readFileSync(file, 'utf8');
   assert.notEqual(text.replace(from, to), text, `${file} has no ${String(from)}`);
   writeFileSync(file, text.replace(from, to));
-}
-
-export async function planOf({ operator: { plans }, id }: OpenCluster, app: string, folder: string): Promise<Plan> {
-  return plans.make(await plans.readFolder(folder), { app, ...(await plans.readApps(id, app, context.signal)) });
 }
 
 type OnOutput = (text: string) => void;
@@ -97,18 +92,15 @@ export function runPlan(
   );
 }
 
-/** Redis and shared folders have their own suites. */
-const withOnlyDatabases: DeployQuestions['confirmPlan'] = async ({ plan, edits }) => {
-  assert.deepEqual(plan.refusals, []);
-  assert.deepEqual(chosenLines(plan, 'missing'), []);
-  return { plan: { ...plan, lines: plan.lines.filter(({ kind }) => kind !== 'redis' && kind !== 'folder') }, edits };
-};
-
 /** Carries out the plan as it is offered. Gives the app's address. */
 export function deployPlan(cluster: OpenCluster, app: string, folder: string, onOutput?: OnOutput): Promise<string> {
   return printingFailure(onOutput, async (write) => {
-    const answers = { confirmPlan: withOnlyDatabases };
-    const results = await runPlan(cluster, app, folder, (_deployment, work) => work({ ...context, write }), answers);
+    const rollout: DeployDisplay['rollout'] = (deployment, work) => {
+      // Redis and shared folders have their own suites.
+      Object.assign(deployment, { stores: deployment.stores?.filter(({ kind }) => kind === 'database') });
+      return work({ ...context, write });
+    };
+    const results = await runPlan(cluster, app, folder, rollout, {});
     return results.at(-1)?.address ?? '';
   });
 }

@@ -14,6 +14,7 @@ import { deployCommit } from '../../../src/agent/git/hook';
 import { handlePush, PushRequest } from '../../../src/agent/git/pushes';
 import { createAppOperations } from '../../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
+import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { createPlanOperations } from '../../../src/core/deploy/planOperations';
 import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import { createAsk } from '../../../src/core/operations/ask';
@@ -141,7 +142,7 @@ export class Computer {
   readonly workspace = new Map<string, unknown>();
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();
-  /** False: its user leaves deis.jsonc out of every plan, so that later deploys compare the project's other files. */
+  /** False: a plan that its user confirms stays in memory, as that of a program does, so the app runs without deis.jsonc. */
   writesAppFile = true;
   readonly #services: Services;
   #shown: Shown[] = [];
@@ -154,6 +155,14 @@ export class Computer {
     files: Files = {},
   ) {
     const core = (this.core = createCore(cluster, this.home));
+    const { run } = core.deploys;
+    core.deploys.run = (request, { questions, ...caller }) => {
+      const confirmDraft: DeployQuestions['confirmDraft'] = async (...words) => {
+        const answer = await questions.confirmDraft(...words);
+        return 'isSaved' in answer && !this.writesAppFile ? { ...answer, isSaved: false } : answer;
+      };
+      return run(request, { ...caller, questions: { ...questions, confirmDraft } });
+    };
     t.after(() => core.apps.dispose());
     t.after(() => rmSync(this.home, { recursive: true }));
     mkdirSync(this.folder);
@@ -332,8 +341,6 @@ export class Computer {
       showInputBox: async ({ title = '', prompt = '' }) =>
         this.#show({ kind: 'input', text: `${title} ${prompt}`, choices: [] }),
       showQuickPick: async (items: vscode.QuickPickItem[], { title = '', canPickMany = false }) => {
-        const file = items.find(({ label }) => /^\$\(check\) .* deis\.jsonc/.test(label));
-        if (file !== undefined && !this.writesAppFile) return file;
         const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
         const chosen = items.find(({ label }) => label === answer);
         // Without an answer, a list with check boxes is accepted as it is.

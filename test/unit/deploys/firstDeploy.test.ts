@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { describeForProgram } from '../../../src/core/deploy/guess/plan/plan';
+import type { Plan } from '../../../src/ui/tools/folderPlan';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
@@ -137,7 +137,7 @@ describe("The plan before an app's first release", () => {
 
   it('is given to a program without values, which can apply it again after a failure', async (t) => {
     const { cluster, computer, program } = await open(t, PROJECT);
-    const plan = (await computer.call(showPlan, { folder: computer.folder })) as ReturnType<typeof describeForProgram>;
+    const plan = (await computer.call(showPlan, { folder: computer.folder })) as Plan;
     assert.deepEqual([plan.app, plan.missing, plan.refusals], ['shop', ['TOKEN'], []]);
     assert.doesNotMatch(JSON.stringify(plan), /secret-|localhost:|\/v1/);
     await assert.rejects(program(), /required values are missing: TOKEN\./);

@@ -16,11 +16,11 @@ export interface StoredProject {
   checkOut(computer: Computer): void;
 }
 
-/** A line `-- PATH --` begins a file. situation.json is no file of the project, but an input of the test of plans. */
+/** A line `-- PATH --` begins a file. */
 function parseProject(text: string): Files {
   const [, ...parts] = text.split(/^-- (.+) --\n/m);
   const files = parts.flatMap((name, index) => (index % 2 === 0 ? [[name, parts[index + 1] ?? ''] as const] : []));
-  return Object.fromEntries(files.filter(([name]) => name !== 'situation.json'));
+  return Object.fromEntries(files);
 }
 
 const ofFolder = (name: string, folder = path.join(FIXTURES, name)): StoredProject => ({

@@ -28,6 +28,8 @@ export interface OpenSecret {
   readonly canGenerate: boolean;
   /** Someone has removed it from the app, so it is asked for only if the user applies the whole file. */
   readonly wasRemoved?: boolean;
+  /** Why a draft asks for it. */
+  readonly cause?: string | undefined;
 }
 
 export type NewStore = { readonly app: string } & (

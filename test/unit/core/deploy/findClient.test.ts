@@ -18,7 +18,7 @@ const CASES: [file: string, text: string, client?: string][] = [
 for (const [file, text, client] of CASES)
   it(`Deploy finds ${client ?? 'no PostgreSQL client'} in ${file}`, async (t) => {
     assert.equal(
-      /^PostgreSQL database, because the app uses (.*)/m.exec((await planOf(t, { [file]: text })).chosen)?.[1],
+      /"database": true, .. Because of (.*) in /.exec((await planOf(t, { [file]: text })).chosen)?.[1],
       client,
     );
   });

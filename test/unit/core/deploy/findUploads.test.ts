@@ -38,10 +38,9 @@ const CASES: [title: string, files: Record<string, string>, found?: { sign: stri
 
 for (const [title, files, found] of CASES)
   it(`A deploy offers ${found === undefined ? 'no' : 'a'} shared folder for ${title}`, async (t) => {
-    const { plan } = await planIn(await folderOf(t, files));
-    const line = plan.lines.find(({ kind }) => kind === 'folder');
-    const [, place, sign] = /^Shared folder(?: at (\S+))?.*?, for ([^.]+)/.exec(line?.text ?? '') ?? [];
-    assert.deepEqual([sign, place], [found?.sign, found?.path]);
+    const { app, draft } = await planIn(await folderOf(t, files));
+    const sign = /"uploads": .*(?:Because of|The app uses) (.+?)(?: in \S+$|, but)/m.exec(draft.text)?.[1];
+    assert.deepEqual([sign, app.uploads], [found?.sign, found?.path]);
   });
 
 it('A deploy and a git push notice uploads, and warn of SQLite unless it is only for development', async (t) => {

@@ -8,15 +8,15 @@ describe("Celery's worker", () => {
 
   it('gets the module that calls a factory', async (t) => {
     const { chosen } = await planOf(t, { ...FACTORY, 'worker.py': 'queue = make(create_app())\n' });
-    assert.match(chosen, /: celery -A worker worker/);
+    assert.match(chosen, /"celery -A worker worker/);
   });
 
   it('is only offered if no module has the object', async (t) =>
-    assert.match((await planOf(t, FACTORY)).offered, /celery -A .*off by default/));
+    assert.match((await planOf(t, FACTORY)).offered, /celery -A .*This is off/));
 
   it('starts above the outermost package', async (t) => {
     const { chosen } = await planOf(t, { 'shop/__init__.py': '', 'shop/jobs/celery.py': 'app = Celery()' });
-    assert.match(chosen, /: celery -A shop\.jobs\.celery worker/);
+    assert.match(chosen, /"celery -A shop\.jobs\.celery worker/);
   });
 });
 
@@ -32,13 +32,13 @@ describe('The shared folder for uploads', () => {
   for (const [text = '', folder] of CASES)
     it(`is ${folder} for ${text}`, async (t) => {
       const { chosen } = await planOf(t, { ...dependencies('multer'), 'src/upload.js': text });
-      assert.equal(/Shared folder at (\S+),/.exec(chosen)?.[1], folder);
+      assert.equal(/"uploads": "(\S+)",/.exec(chosen)?.[1], folder);
     });
 
   for (const text of ['multer({ storage: multer.memoryStorage() })', "multer({ dest: 'public' })"])
-    it(`is asked for after ${text}`, async (t) => {
+    it(`is only offered after ${text}`, async (t) => {
       const { offered } = await planOf(t, { ...dependencies('multer'), 'app.js': text });
-      assert.match(offered, /Shared folder, whose path you have to enter/);
+      assert.match(offered, /"uploads".*this path is only an example/);
     });
 });
 

@@ -4,7 +4,6 @@ import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { openProject } from '../../../../src/core/deploy/guess/facts/project';
 import { listMembers } from '../../../../src/core/deploy/guess/facts/workspace';
-import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { writeDraft } from '../../../../src/core/deploy/guess/templates/writeDraft';
 import { findFallback } from '../../../../src/core/deploy/guess/templates/fallbacks';
 import { packFolder } from '../../../../src/core/deploy/pack/packFolder';
@@ -26,7 +25,7 @@ async function planOfMember(t: TestContext, files: Files = {}, member = 'apps/ap
   const root = await folderOf(t, { ...WORKSPACE, ...files });
   const folder = path.join(root, member);
   const made = await planIn(folder);
-  const draft = chosenLines(made.plan, 'dockerfile')[0]?.drafts[0] ?? assert.fail(made.refusals);
+  const draft = made.draft.dockerfiles.get('site')?.draft ?? assert.fail(made.refusals);
   return { ...made, root, folder, draft, dockerfile: draft.dockerfile };
 }
 
@@ -111,7 +110,7 @@ describe("A member's upload", () => {
 });
 
 describe("A member's plan", () => {
-  const OF_SIBLING = /PostgreSQL database, because the app uses pg[^]*cd \/app\/packages\/db && npx drizzle-kit push/;
+  const OF_SIBLING = /"database": true, .. Because of pg[^]*cd \/app\/packages\/db && npx drizzle-kit push/;
 
   it("has a sibling's database and migration", async (t) => assert.match((await planOfMember(t)).chosen, OF_SIBLING));
 
@@ -127,12 +126,12 @@ describe("A member's plan", () => {
       'apps/api/package.json': manifest('api', START, '@prisma/client'),
       'prisma/schema.prisma': 'provider = "postgresql"',
     });
-    assert.match(chosen, /cd \/app && npx prisma db push\./);
+    assert.match(chosen, /cd \/app && npx prisma db push"/);
   });
 
   it('has no database for static pages', async (t) => {
     const files = { 'apps/web/package.json': manifest('web', { build: 'vite build' }, 'db') };
-    assert.doesNotMatch((await planOfMember(t, files, 'apps/web')).chosen, /PostgreSQL/);
+    assert.doesNotMatch((await planOfMember(t, files, 'apps/web')).chosen, /"database"/);
   });
 
   it('has no database of a server whose types it imports', async (t) => {
@@ -140,7 +139,7 @@ describe("A member's plan", () => {
       'apps/web/package.json': manifest('web', START, 'api'),
       'apps/web/a.ts': "import type { A } from 'api'",
     };
-    assert.doesNotMatch((await planOfMember(t, files, 'apps/web')).chosen, /PostgreSQL/);
+    assert.doesNotMatch((await planOfMember(t, files, 'apps/web')).chosen, /"database"/);
   });
 });
 

@@ -42,7 +42,7 @@ describe('A last stage that installs prisma by its name', () => {
   ])
     it(`is only offered the migration: ${lastStage.replace('\n', '; ')}`, async (t) => {
       const { chosen, offered } = await planOf(t, project(lastStage));
-      assert.doesNotMatch(chosen, /Release command/);
+      assert.doesNotMatch(chosen, /"release"/);
       assert.match(offered, /prisma migrate deploy.*installs prisma by its name/);
     });
 

@@ -46,10 +46,10 @@ describe('The list of Python packages', () => {
   };
   for (const [name, [files, list, command]] of Object.entries(cases))
     it(`is the same in the plan and the Dockerfile: ${name}`, async (t) => {
-      const { plan, dockerfile, chosen, refusals } = await draftPlanOf(t, { ...FLASK, ...files });
+      const { dockerfile, chosen, refusals } = await draftPlanOf(t, { ...FLASK, ...files });
       assert.ok(dockerfile.includes(command), dockerfile);
       assert.ok(chosen.includes(`from the packages in ${list}`), chosen);
-      assert.equal(plan.lines.find(({ kind }) => kind === 'database')?.source, list);
+      assert.equal(/"database": true, .* in (\S+)/.exec(chosen)?.[1], list);
       assert.equal(refusals, '');
     });
 
@@ -57,14 +57,14 @@ describe('The list of Python packages', () => {
 
   it('alone decides about the database, also when the Dockerfile has been written', async (t) => {
     const { chosen, dockerfile } = await draftPlanOf(t, TWO_LISTS);
-    assert.doesNotMatch(chosen, /PostgreSQL/);
+    assert.doesNotMatch(chosen, /"database"/);
     assert.match(chosen, /Pipfile are not installed/);
-    assert.doesNotMatch((await planOf(t, { ...TWO_LISTS, Dockerfile: dockerfile })).chosen, /PostgreSQL/);
+    assert.doesNotMatch((await planOf(t, { ...TWO_LISTS, Dockerfile: dockerfile })).chosen, /"database"/);
   });
 
   for (const command of ['pipenv install', 'pip install -r requirements.txt && pipenv sync', 'make install'])
     it(`is not the only one for a Dockerfile that runs ${command}`, async (t) => {
-      assert.match((await planOf(t, { ...TWO_LISTS, Dockerfile: `FROM python\nRUN ${command}` })).chosen, /PostgreSQL/);
+      assert.match((await planOf(t, { ...TWO_LISTS, Dockerfile: `FROM python\nRUN ${command}` })).chosen, /"database"/);
     });
 
   it("won't work without the framework", async (t) => {
@@ -78,19 +78,6 @@ describe('The list of Python packages', () => {
     });
 });
 
-describe('A database that version 0.6.0 added for another list', () => {
-  it('stays in the plan with its migration', async (t) => {
-    const files = {
-      Dockerfile: 'FROM python\nCOPY . .\nRUN pip install -r requirements.txt',
-      'manage.py': '',
-      'requirements.txt': 'django-heroku\ndjango\n',
-      'requirements-dev.txt': 'psycopg2\n',
-    };
-    const { chosen } = await planOf(t, files, { edits: new Map([['/postgres', { isChosen: true }]]) });
-    assert.match(chosen, /PostgreSQL[^]*manage\.py migrate/);
-  });
-});
-
 describe('A module that go.mod marks as indirect', () => {
   const goMod =
     'module shop\n\nrequire (\n\tgithub.com/lib/pq v1.10.9 // indirect\n\tgithub.com/jackc/pgx/v5 v5.7.1 // indirect\n)\nrequire github.com/redis/go-redis/v9 v9.7.0 // indirect\n';
@@ -102,11 +89,8 @@ describe('A module that go.mod marks as indirect', () => {
   };
   for (const [name, stores] of Object.entries(cases))
     it(`counts only if the code imports it: ${name}`, async (t) => {
-      const { plan } = await planOf(t, { 'go.mod': goMod, 'store/open.go': `import _ "github.com/${name}"\n` });
-      assert.deepEqual(
-        plan.lines.map(({ kind }) => kind).filter((kind) => kind === 'database' || kind === 'redis'),
-        stores,
-      );
+      const { draft } = await planOf(t, { 'go.mod': goMod, 'store/open.go': `import _ "github.com/${name}"\n` });
+      assert.deepEqual(draft.text.match(/(?<=")(?:database|redis)(?=":)/g) ?? [], stores);
     });
 });
 
@@ -119,6 +103,6 @@ describe('The name of a Python package', () => {
   };
   for (const [file, text] of Object.entries(lists))
     it(`may have any separator in ${file}`, async (t) => {
-      assert.match((await planOf(t, { [file]: text })).chosen, /PostgreSQL/);
+      assert.match((await planOf(t, { [file]: text })).chosen, /"database"/);
     });
 });

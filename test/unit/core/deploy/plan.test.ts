@@ -5,10 +5,9 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/deploy/env/interpolate';
-import { chosenLines, describeForProgram, hostMark } from '../../../../src/core/deploy/guess/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, type Files } from './plans';
+import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv, type Files } from './plans';
 
 describe('A plan', () => {
   const PG = { 'requirements.txt': 'psycopg2' };
@@ -21,8 +20,8 @@ describe('A plan', () => {
   ])
     it(`does not wait for a service that it replaces, as in ${wait}`, async (t) => {
       const web = `web: { build: ., ports: [80], depends_on: [db], command: 'sh -c "${wait} serve"' }`;
-      const { chosen } = await planOf(t, compose(web, 'db: { image: postgres }'));
-      assert.match(chosen, /^3 web processes: sh -c 'serve'\. Each process is a separate copy/m);
+      const { app } = await planOf(t, compose(web, 'db: { image: postgres }'));
+      assert.deepEqual(app.processes, { web: { command: "sh -c 'serve'" } });
     });
 
   for (const [source, text] of Object.entries({
@@ -31,9 +30,8 @@ describe('A plan', () => {
     'public/index.html': '<h1>Shop</h1>',
   }))
     it(`names ${source} as the reason for the Dockerfile that it writes`, async (t) => {
-      const { plan } = await planIn(await folderOf(t, { [source]: text }));
-      const [app, dockerfile] = plan.lines;
-      assert.deepEqual([app?.text, app?.source, dockerfile?.source], ['App shop, from this folder', source, source]);
+      const { draft } = await planIn(await folderOf(t, { [source]: text }));
+      assert.equal(draft.dockerfiles.get('site')?.draft.source, source);
     });
 
   it("shows Drizzle's push without the shell code that it runs in", async (t) => {
@@ -44,9 +42,7 @@ describe('A plan', () => {
       }),
       'drizzle.config.ts': 'export default { strict: true };',
     };
-    const [release] = chosenLines((await planIn(await folderOf(t, files))).plan, 'release');
-    assert.match(release?.text ?? '', /^Release command: npx drizzle-kit push\. It runs only while/);
-    assert.match(release?.command ?? '', /^sed .* grep /);
+    assert.deepEqual((await planIn(await folderOf(t, files))).app.init, { command: 'npx drizzle-kit push' });
   });
 
   it('leaves out the services that build assets or do not migrate', async (t) => {
@@ -65,7 +61,7 @@ describe('A plan', () => {
   it("puts the app's host into a local domain, but not into that of its mail", async (t) => {
     const environment = '{ DOMAIN: localhost, MAIL_DOMAIN: localhost }';
     const { values } = await planOf(t, compose(`web: { build: ., ports: [80], environment: ${environment} }`));
-    assert.deepEqual(values, { DOMAIN: hostMark('shop') });
+    assert.deepEqual(values, { DOMAIN: '${{site.host}}' });
   });
 
   it("asks for Rails' master key only if the app reads its credentials", async (t) => {
@@ -77,17 +73,17 @@ describe('A plan', () => {
 
   it("finds the further databases in Rails' database.yml", async (t) => {
     const find = async (...lines: string[]) => {
-      const { plan } = await planOf(t, {
+      const { app } = await planOf(t, {
         Gemfile: 'gem "pg"',
         'bin/rails': '',
         'config/database.yml': lines.join('\r\n'),
       });
-      return chosenLines(plan, 'database')[0]?.names;
+      return app.database;
     };
     const entry = (name: string, line = '<<: *base') => `  ${name}:\r\n    ${line}`;
     const several = [entry('primary'), entry('cache'), '  # a comment', entry('copy', 'replica: true'), entry('queue')];
-    assert.deepEqual(await find('production:', ...several, 'test:', entry('other')), ['cache', 'queue']);
-    assert.deepEqual(await find('development:', ...several, 'production:', '  database: shop'), []);
+    assert.deepEqual(await find('production:', ...several, 'test:', entry('other')), { further: ['cache', 'queue'] });
+    assert.deepEqual(await find('development:', ...several, 'production:', '  database: shop'), true);
   });
 
   it("finds Laravel's worker, and its storage in an image without WORKDIR", async (t) => {
@@ -98,7 +94,7 @@ describe('A plan', () => {
     });
     assert.match(
       chosen,
-      /Shared folder at \/var\/www\/html\/storage.*1 worker process: cd \/var\/www\/html && php artisan horizon/s,
+      /"uploads": "\/var\/www\/html\/storage.*"worker": \{ "command": "cd \/var\/www\/html && php artisan horizon/s,
     );
   });
 
@@ -109,12 +105,15 @@ describe('A plan', () => {
       env,
       formation: { web: { quantity: 1 }, worker: { quantity: 2 } },
     };
-    const { chosen, values, missing, leftOut } = await planOf(t, {
+    const { app, values, missing, leftOut } = await planOf(t, {
       'app.json': JSON.stringify(manifest),
       Procfile: 'worker: work',
     });
-    assert.match(chosen, /PostgreSQL[^]*Redis[^]*1 web process\. .*\n2 worker processes/);
-    assert.deepEqual([values, missing], [{ A: 'a', SIGNER: { bytes: 32, encoding: 'hex' } }, ['TOKEN']]);
+    assert.deepEqual(
+      [app.database, app.redis, app.processes],
+      [true, true, { web: { count: 1 }, worker: { count: 2 } }],
+    );
+    assert.deepEqual([values, missing], [{ A: 'a', SIGNER: { generate: true } }, ['TOKEN']]);
     assert.match(leftOut, /papertrail/);
   });
 
@@ -123,9 +122,9 @@ describe('A plan', () => {
       'SECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
     const { values, missing } = await planOf(t, { '.env.example': example });
     assert.deepEqual(values, {
-      SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
-      JWT_SECRET: { bytes: 32, encoding: 'hex' },
-      SIGNING_KEY: { bytes: 24, encoding: 'base64' },
+      SECRET_KEY_BASE: { generate: { bytes: 64 } },
+      JWT_SECRET: { generate: true },
+      SIGNING_KEY: { generate: { bytes: 24, encoding: 'base64' } },
       NODE_ENV: 'production',
     });
     assert.deepEqual(missing, ['STRIPE_SECRET_KEY']);
@@ -140,10 +139,13 @@ describe('A plan', () => {
       'shop/celery.py': '',
       'requirements.txt': 'celery[redis]',
     });
-    assert.match(chosen, /Redis[^]*Shared folder at \/app\/files[^]*1 worker process: celery -A shop\.celery worker/);
+    assert.match(
+      chosen,
+      /"redis"[^]*"uploads": "\/app\/files[^]*"worker": \{ "command": "celery -A shop\.celery worker/,
+    );
     assert.deepEqual(
       [values, missing],
-      [{ DEBUG: 'False', ALLOWED_HOSTS: '\0host shop\0 shop.localhost' }, ['NEEDED']],
+      [{ DEBUG: 'False', ALLOWED_HOSTS: '${{site.host}} ${{site.localHost}}' }, ['NEEDED']],
     );
   });
 
@@ -184,17 +186,15 @@ describe('A plan', () => {
       '.env': 'A=private-1\nLOCAL=http://localhost:9/private-2',
       'more.env': 'D=private-3',
     };
-    const { plan, values, leftOut } = await planOf(t, files);
-    assert.deepEqual(values, { B: 'usual', C: 'none' });
-    assert.doesNotMatch(JSON.stringify(describeForProgram(plan)), /private-|hunter2|usual/);
-    assert.doesNotMatch(JSON.stringify(chosenLines(plan, 'process')), /private-/);
-    assert.match(leftOut, /localhost.*: LOCAL/);
-    const agreed = await planOf(t, files, { edits: new Map([['/own', { isChosen: true }]]) });
-    assert.deepEqual(agreed.values, { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
+    const made = await planOf(t, files);
+    assert.deepEqual(made.values, { B: 'usual', C: 'none' });
+    assert.doesNotMatch(made.draft.text + made.leftOut + made.forProgram, /private-/);
+    assert.match(made.leftOut, /localhost.*: LOCAL/);
+    assert.deepEqual(await withEnv(made), { A: 'private-1', B: 'usual', C: 'none', D: 'private-3' });
   });
 
   it('names the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {
-    const { plan, values, chosen } = await planOf(t, {
+    const { app, values, leftOut } = await planOf(t, {
       ...compose(
         'web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }',
         'db: { image: postgres }',
@@ -203,19 +203,17 @@ describe('A plan', () => {
       'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))',
     });
     assert.deepEqual(Object.keys(values), ['X_DBHOST']);
-    assert.match(chosen, /also needs .*database.user.*database.password.*database.name/);
-    assert.match(JSON.stringify(chosenLines(plan, 'app')), /"port":3000/);
+    assert.match(leftOut, /database.user.*database.password.*database.name.*The app needs it/);
+    assert.equal(app.port, 3000);
   });
 
   it('keeps what the user has set', async (t) => {
-    const settings = { ...DEFAULT_SETTINGS, commands: ['release: mine'] };
-    const existing = new Map([['shop', { ...BARE, configNames: ['SECRET_KEY', 'DATABASE_URL'], settings }]]);
-    const { chosen, values } = await planOf(t, { ...PG, 'manage.py': '', '.env.example': 'SECRET_KEY=' }, { existing });
-    assert.doesNotMatch(chosen, /PostgreSQL|manage/);
-    assert.deepEqual(values, {});
+    const own = having('env/DATABASE_URL', 'env/NODE_ENV', 'release');
+    const { app } = await planOf(t, { ...PG, 'manage.py': '', '.env.example': 'NODE_ENV=development' }, own);
+    assert.deepEqual(app, { key: 'site', env: { DATABASE_URL: { ask: true }, NODE_ENV: { ask: true } } });
   });
 
-  it('says that browsers do not reach a private app, and never replaces an unrelated app', async (t) => {
+  it('says that browsers do not reach a private app', async (t) => {
     const files = {
       ...compose(
         'site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }',
@@ -224,18 +222,9 @@ describe('A plan', () => {
       'site/Dockerfile': Dockerfile,
       'api/Dockerfile': Dockerfile,
     };
-    const folder = await folderOf(t, files);
-    const { chosen, values } = await planIn(folder);
-    assert.match(chosen, /^App shop, from site\/Dockerfile[^]*^Private app shop-api.*only if you make it public/m);
-    assert.deepEqual(values, { VITE_API: '\0address shop-api\0/v1' });
-    const taken = await planIn(folder, { existing: new Map([['shop-api', { ...BARE, isReleased: true }]]) });
-    assert.match(taken.refusals, /would replace the app shop-api/);
-    assert.doesNotMatch(taken.chosen, /shop-api/);
-    const owner = { ...BARE, settings: { ...DEFAULT_SETTINGS, internalName: 'api' } };
-    assert.match(
-      (await planIn(folder, { existing: new Map([['old', owner]]) })).chosen,
-      /Warning: the name api is taken, so code that calls http:..api reaches the app old/,
-    );
+    const { chosen, values } = await planIn(await folderOf(t, files));
+    assert.match(chosen, /"folder": "site"[^]*"api": \{[^]*"public": false.*only if you make it public/);
+    assert.deepEqual(values, { VITE_API: '${{api.url}}/v1' });
   });
 
   const REFUSED: [Files, RegExp][] = [
@@ -262,9 +251,10 @@ describe('A plan', () => {
     it(`names what can't work: ${reason.source}`, async (t) => assert.match((await planOf(t, files)).refusals, reason));
 
   it('is printed by a first push, without what the app has', async (t) => {
+    const BARE = { hasDatabase: false, hasRedis: false, hasFolder: false, configNames: [], settings: DEFAULT_SETTINGS };
     const folder = await folderOf(t, { Dockerfile, ...dependencies('pg', 'bullmq') });
     const [, ...lines] = await describeOffer(folder, 'shop', { ...BARE, hasDatabase: true });
-    assert.deepEqual(lines, ['  - Redis, because the app uses bullmq (package.json)']);
+    assert.deepEqual(lines, ['  - Add a Redis']);
     assert.deepEqual(await describeOffer(await folderOf(t, { Dockerfile }), 'shop', BARE), []);
   });
 });
@@ -305,10 +295,10 @@ describe('A Compose file', { timeout: 60_000 }, () => {
     it(`is refused for ${title}, and the Dockerfile can still be deployed`, async (t) => {
       const folder = await folderOf(t, { Dockerfile, ...files });
       await symlink(path.join(folder, '../outside'), path.join(folder, 'link'), 'junction');
-      const { plan, refusals, chosen } = await planIn(folder);
+      const { draft, refusals, app } = await planIn(folder);
       assert.match(refusals, reason);
-      assert.match(chosen, /^App shop, from Dockerfile/);
-      assert.doesNotMatch(JSON.stringify(describeForProgram(plan)), /LEAKED/);
+      assert.deepEqual([app, draft.unbuilt], [{ key: 'site' }, undefined]);
+      assert.doesNotMatch(JSON.stringify(draft), /LEAKED/);
     });
 
   it('keeps any text whose dollar signs are doubled, and refuses no other text with a crash', () => {

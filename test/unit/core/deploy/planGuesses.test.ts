@@ -1,9 +1,19 @@
 /** A guess exposes nothing and runs nothing. What only the owner knows is a question. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { addressMark, chosenLines, warningsForProgram } from '../../../../src/core/deploy/guess/plan/plan';
 import { LEFT_TO_CI } from '../../../form';
-import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
+import {
+  answered,
+  compose,
+  dependencies,
+  Dockerfile,
+  folderOf,
+  having,
+  planIn,
+  planOf,
+  readInit,
+  type Files,
+} from './plans';
 import { express, manifest, site, vite } from './sites';
 
 const next = (files: Files): Files => ({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': '', ...files });
@@ -18,11 +28,15 @@ const PASSES = 'location /api/ { proxy_pass http://api:4000; }';
 const TRANSLATIONS = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`i18n/${index}.json`, '']));
 const NO_PREFIX = express("app.use('/notes', notes)");
 
-async function siteOf(t: TestContext, files: Files, situation = {}) {
-  const made = await planIn(await folderOf(t, { ...services(), ...files }), situation);
-  const ownAddress = chosenLines(made.plan, 'app').filter(({ app, isPrivate }) => app !== 'shop' && !isPrivate);
-  const paths = chosenLines(made.plan, 'paths').flatMap(({ prefixes }) => prefixes);
-  return { ...made, open: [...ownAddress.map(({ app }) => app), ...paths] };
+/** The apps that have an address beside the pages, and the paths. */
+const openIn = ({ file, paths }: Awaited<ReturnType<typeof planIn>>): string[] => [
+  ...file.apps.slice(1).flatMap((app) => (app.public === false ? [] : app.key)),
+  ...paths,
+];
+
+async function siteOf(t: TestContext, files: Files) {
+  const made = await planIn(await folderOf(t, { ...services(), ...files }));
+  return { ...made, open: openIn(made) };
 }
 
 describe('An API stays private, and a program goes on, with', () => {
@@ -83,10 +97,10 @@ describe('An API stays private, and a program goes on, with', () => {
   };
   for (const [title, [files, isAsked]] of Object.entries(cases))
     it(title, Object.keys(files).length > 100 ? LEFT_TO_CI : {}, async (t) => {
-      const { open, asked, refusals, missing, plan } = await siteOf(t, files);
+      const { open, asked, refusals, missing, forProgram } = await siteOf(t, files);
       assert.deepEqual([open, refusals, missing], [[], '', []]);
-      assert.equal(asked, isAsked ? 'May everyone on the internet call shop-api?' : '');
-      assert.equal(warningsForProgram(plan).join().includes('shop-api stays private'), isAsked);
+      assert.equal(asked, isAsked ? 'May everyone on the internet call the API?' : '');
+      assert.equal(forProgram.includes('The API stays private'), isAsked);
     });
 });
 
@@ -100,15 +114,14 @@ describe('The API of static pages', () => {
     assert.deepEqual(open, ['/api']);
   });
 
-  it('gets an address of its own only after a question if it was created as a private app', async (t) => {
-    const files = site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), NO_PREFIX);
-    const withApi = (isPrivate: boolean) =>
-      siteOf(t, files, { existing: new Map([['shop-api', { ...BARE, settings: { ...BARE.settings, isPrivate } }]]) });
-    assert.deepEqual((await withApi(false)).open, ['shop-api']);
+  it('gets its paths or its address from a yes', async (t) => {
+    const behindProxy = { 'deploy/site.conf': 'location / { proxy_pass http://api:4000; }' };
+    const byPath = await siteOf(t, { ...site(), 'deploy/site.conf': PASSES });
+    assert.deepEqual([openIn(await answered(byPath, 0)), openIn(await answered(byPath, 1))], [[], ['/api']]);
 
-    const { open, asked, refusals, missing, plan } = await withApi(true);
-    assert.deepEqual([open, refusals, missing, asked], [[], '', [], 'May everyone on the internet call shop-api?']);
-    assert.match(warningsForProgram(plan).join(), /shop-api stays private/);
+    const calls = next({ 'app/page.js': 'fetch(`${process.env.NEXT_PUBLIC_API_URL}/notes`)' });
+    const opened = await answered(await siteOf(t, { ...site(calls, NO_PREFIX), ...behindProxy }), 1);
+    assert.deepEqual([openIn(opened), opened.values['NEXT_PUBLIC_API_URL']], [['api'], '${{api.url}}']);
   });
 
   it("gets the prefix of FastAPI's router, and not its tag", async (t) => {
@@ -123,7 +136,7 @@ describe('The API of static pages', () => {
   it("is offered only the paths of the project's proxy", async (t) => {
     const api = express("app.use('/api', a); app.use('/uploads', b)");
     const files = { ...site(vite(), api), 'deploy/site.conf': PASSES.replace('/api/', '/api/public/') };
-    assert.match((await siteOf(t, files)).offered, /^Send \/api\/public to shop-api\./m);
+    assert.match((await siteOf(t, files)).offered, /"\/api\/public": "api"/);
   });
 });
 
@@ -142,9 +155,9 @@ describe('A proxy before one app', () => {
   };
   for (const [title, files] of Object.entries(plain))
     it(`is only a warning if it is a plain ${title}`, async (t) => {
-      const { refusals, plan } = await planOf(t, files);
+      const { refusals, forProgram } = await planOf(t, files);
       assert.equal(refusals, '');
-      assert.match(warningsForProgram(plan).join(), /Left out: The proxy edge/);
+      assert.match(forProgram, /Left out: The proxy edge/);
     });
 
   const guarded = {
@@ -165,9 +178,9 @@ const USERS = 'CREATE TABLE users (id serial, name text, password_hash text);\n'
 const CREATES = `pool.query(\`DROP TABLE IF EXISTS users; ${USERS}\`);\n`;
 const OWN_POOL = 'const pool = new Pool({ connectionString: process.env.DATABASE_URL });\n';
 
-async function tablesOf(t: TestContext, files: Files, situation = {}) {
-  const made = await planOf(t, { ...dependencies('pg'), '.dockerignore': '.env', ...files }, situation);
-  return { ...made, run: chosenLines(made.plan, 'tables').map(({ source }) => source) };
+async function tablesOf(t: TestContext, files: Files, choices = {}) {
+  const made = await planOf(t, { ...dependencies('pg'), '.dockerignore': '.env', ...files }, choices);
+  return { ...made, ...(await readInit(made)) };
 }
 
 describe('A table script', () => {
@@ -217,20 +230,20 @@ describe('A table script', () => {
   };
   for (const [title, files] of Object.entries(unknown))
     it(`is a question if it connects with ${title}`, async (t) => {
-      const { run, asked, plan } = await tablesOf(t, files, WITH_ENV);
+      const { run, asked, forProgram } = await tablesOf(t, files);
       assert.deepEqual(run, []);
       assert.match(asked, /^Run "(?:node db\/init.js|python init_db.py)" to create the tables\?$/);
-      assert.match(warningsForProgram(plan).join(), /may connect to another database/);
+      assert.match(forProgram, /may connect to another database/);
     });
 
   it('is a question if the app has got its host before the plan', async (t) => {
-    const existing = new Map([['shop', { ...BARE, configNames: ['RDS_HOSTNAME'] }]]);
-    assert.deepEqual((await tablesOf(t, withPool(PARTS), { existing })).run, []);
+    assert.deepEqual((await tablesOf(t, withPool(PARTS), having('env/RDS_HOSTNAME'))).run, []);
   });
 
-  it('is asked about again after a first deploy that has failed', async (t) => {
-    const situation = { existing: new Map([['shop', BARE]]), agreedIds: ['/tables/db/init.js'] };
-    assert.deepEqual((await tablesOf(t, withPool(''), situation)).run, []);
+  it('runs after a yes', async (t) => {
+    const made = await tablesOf(t, withPool(''));
+    assert.deepEqual((await readInit(await answered(made, 0))).run, []);
+    assert.deepEqual((await readInit(await answered(made, 1))).run, ['node db/init.js']);
   });
 });
 
@@ -258,10 +271,10 @@ describe('Nothing is loaded unasked from', () => {
   };
   for (const [title, [files, why]] of Object.entries(cases))
     it(title, async (t) => {
-      const { run, asked, plan } = await tablesOf(t, files);
+      const { run, asked, forProgram } = await tablesOf(t, files);
       assert.deepEqual(run, []);
       assert.match(asked, /^Run .* to create the tables\?$/);
-      assert.match(warningsForProgram(plan).join(), why);
+      assert.match(forProgram, why);
     });
 
   it('an ignored dump beside the schema, whose other rows are loaded', async (t) => {
@@ -272,17 +285,35 @@ describe('Nothing is loaded unasked from', () => {
 });
 
 describe('Row level security', () => {
-  const SECURED = `${USERS}CREATE ROLE app_user; ALTER TABLE public.users ENABLE ROW LEVEL SECURITY;`;
+  const ENABLE = 'ALTER TABLE public.users ENABLE ROW LEVEL SECURITY;';
 
-  it('is said to have no effect, which does not stop a program', async (t) => {
-    const { warnings, refusals } = await tablesOf(t, { 'init.sql': SECURED });
+  const roles = [
+    'CREATE ROLE app_user;',
+    'DO $$ BEGIN CREATE USER app_user; END $$;',
+    'GRANT SELECT\n  ON users TO "Reader";',
+    'CREATE POLICY own ON users FOR SELECT TO app_user USING (true);',
+  ];
+  for (const role of roles)
+    it(`is refused beside ${JSON.stringify(role)}`, async (t) => {
+      const { refusals } = await tablesOf(t, { 'init.sql': `${USERS}${role} ${ENABLE}` });
+      assert.match(refusals, /row level security of users has no effect.*FORCE ROW LEVEL SECURITY/);
+    });
+
+  it('is refused if another file has the role', async (t) => {
+    assert.notEqual((await tablesOf(t, { 'db/1.sql': 'CREATE ROLE a;', 'db/2.sql': USERS + ENABLE })).refusals, '');
+  });
+
+  it('is only a warning in a project that has no role of its own', async (t) => {
+    const sql = `-- GRANT it TO someone later\n${USERS}${ENABLE} GRANT SELECT ON users TO PUBLIC;`;
+    const { warnings, refusals } = await tablesOf(t, { 'init.sql': sql });
     assert.match(warnings, /row level security of users has no effect/);
     assert.equal(refusals, '');
   });
 
   it('gets no warning if it binds the owner too', async (t) => {
-    const forced = `${SECURED} ALTER TABLE users FORCE ROW LEVEL SECURITY;`;
-    assert.equal((await tablesOf(t, { 'init.sql': forced })).warnings, '');
+    const forced = `${USERS}CREATE ROLE a; ${ENABLE} ALTER TABLE users FORCE ROW LEVEL SECURITY;`;
+    const { warnings, refusals } = await tablesOf(t, { 'init.sql': forced });
+    assert.equal(warnings + refusals, '');
   });
 });
 
@@ -299,7 +330,7 @@ describe('A value', () => {
   it("with the API's former host is a question, and points to the API until then", async (t) => {
     const { asked, values } = await siteOf(t, FORMER);
     assert.match(asked, /VITE_API_URL points to old-tunnel.example.net/);
-    assert.equal(values['VITE_API_URL'], addressMark('shop-api'));
+    assert.equal(values['VITE_API_URL'], '${{api.url}}');
   });
 
   it("with SQLite's URL beside PostgreSQL is a question, and points to the database until then", async (t) => {
@@ -309,11 +340,11 @@ describe('A value', () => {
   });
 
   it('stays as it is written if the owner says so', async (t) => {
-    const edits = new Map([['/asWritten/SQLALCHEMY_DATABASE_URI', { isChosen: true }]]);
-    assert.equal((await planOf(t, SQLITE, { edits })).values['SQLALCHEMY_DATABASE_URI'], 'sqlite:////data/a.db');
+    const { values } = await answered(await planOf(t, SQLITE), 1);
+    assert.equal(values['SQLALCHEMY_DATABASE_URI'], 'sqlite:////data/a.db');
   });
 
   it('named APP_KEY is generated', async (t) => {
-    assert.match((await planOf(t, { Dockerfile, '.env.example': 'APP_KEY=' })).chosen, /Generate APP_KEY/);
+    assert.match((await planOf(t, { Dockerfile, '.env.example': 'APP_KEY=' })).chosen, /"APP_KEY": \{ "generate"/);
   });
 });

@@ -1,27 +1,16 @@
 /** The plan of a repository that has a front end and an API. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import {
-  addressMark,
-  chooseFolders,
-  chosenLines,
-  hostMark,
-  type Situation,
-} from '../../../../src/core/deploy/guess/plan/plan';
-import { BARE, compose, Dockerfile, folderOf, planIn, type Files } from './plans';
+import type { Choices } from '../../../../src/core/deploy/guess/plan/draftFolder';
+import { compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 
-async function planOf(t: TestContext, files: Files, situation?: Partial<Situation>) {
-  const made = await planIn(await folderOf(t, files), situation);
-  return {
-    ...made,
-    apps: chosenLines(made.plan, 'app')
-      .map(({ place, isPrivate }) => `${isPrivate ? 'private ' : ''}${place || '.'}`)
-      .join(', '),
-    paths: chosenLines(made.plan, 'paths')
-      .flatMap(({ prefixes }) => prefixes)
-      .join(' '),
-  };
+async function planOf(t: TestContext, files: Files, choices?: Choices) {
+  const made = await planIn(await folderOf(t, files), choices);
+  const apps = made.file.apps.map(
+    (app) => `${app.public === false ? 'private ' : ''}${app.folder ? `${app.folder}/` : '.'}`,
+  );
+  return { ...made, apps: apps.join(', '), paths: made.paths.join(' ') };
 }
 
 const BOTH = 'client/, private server/';
@@ -36,7 +25,6 @@ const PRISMA = {
   'prisma/schema.prisma': 'provider = "postgresql"',
 };
 const WORKSPACE = { workspaces: ['client', 'server'] };
-const RELEASED = { existing: new Map([['shop', { ...BARE, isReleased: true }]]), keptIds: ['/app'] };
 
 describe('The apps of a repository with', () => {
   const cases: Record<string, [Files, string]> = {
@@ -110,16 +98,14 @@ describe('The apps of a repository with', () => {
 
 describe('The plan of subfolders', () => {
   it("gives the server the top's example, its database and Render's health path", async (t) => {
-    const { chosen } = await planOf(t, {
+    const { file } = await planOf(t, {
       ...site(),
       ...compose('db: { image: postgres }'),
       '.env.example': 'DB_HOST=localhost',
       'render.yaml': 'services: [{ rootDir: server, healthCheckPath: /up }]',
     });
-    const ofApi = chosen.slice(chosen.indexOf('App shop-api'));
-    assert.match(ofApi, /in place of the service db/);
-    assert.match(ofApi, /Point DB_HOST/);
-    assert.match(ofApi, /Health check: \/up/);
+    const { database, env, health } = file.apps[1] ?? assert.fail();
+    assert.deepEqual([database, env, health], [true, { DB_HOST: '${{database.host}}' }, '/up']);
   });
 
   it("lets Django accept the pages' host, and names its admin", async (t) => {
@@ -131,37 +117,32 @@ describe('The plan of subfolders', () => {
       'config/urls.py': 'urlpatterns = [path("admin/", admin.site.urls), path("api/", include("notes.urls"))]',
     };
     const { values, leftOut } = await planOf(t, site(vite(), django));
-    assert.ok(String(values['ALLOWED_HOSTS']).includes(hostMark('shop')));
+    assert.ok(String(values['ALLOWED_HOSTS']).includes('${{site.host}}'));
     assert.match(leftOut, /Django's admin/);
   });
 
   it('gives static pages no database', async (t) => {
-    const { plan } = await planOf(t, site({ ...vite(), ...manifest({ build: 'vite build' }, 'vite pg') }));
+    const { file } = await planOf(t, site({ ...vite(), ...manifest({ build: 'vite build' }, 'vite pg') }));
     assert.deepEqual(
-      chosenLines(plan, 'database').map(({ app }) => app),
-      ['shop-api'],
+      file.apps.map(({ database }) => database),
+      [undefined, true],
     );
   });
 
   it("does not publish the server's code with plain pages at the top", async (t) => {
-    const { plan } = await planOf(t, { 'index.html': '', ...inside('api', express()) });
-    assert.match(chosenLines(plan, 'dockerfile')[0]?.drafts[0].dockerignore ?? '', /^api$/m);
+    const { draft } = await planOf(t, { 'index.html': '', ...inside('api', express()) });
+    assert.match(draft.dockerfiles.get('site')?.draft.dockerignore ?? '', /^api$/m);
   });
 
   it('takes the chosen candidates, and names the other', async (t) => {
-    const edits = new Map([chooseFolders(['admin', 'server'])]);
-    const { apps, leftOut } = await planOf(t, { ...site(), ...inside('admin', vite()) }, { edits });
+    const subfolders = ['admin', 'server'];
+    const { apps, leftOut } = await planOf(t, { ...site(), ...inside('admin', vite()) }, { subfolders });
     assert.equal(apps, 'admin/, private server/');
     assert.match(leftOut, /The folder client\//);
   });
 
   it('keeps an API that has a refusal with its pages', async (t) => {
     assert.equal((await planOf(t, site(vite(), express(undefined, 'mongoose')))).apps, BOTH);
-  });
-
-  it('warns if the user leaves out the API', async (t) => {
-    const edits = new Map([['api/app', { isChosen: false }]]);
-    assert.match((await planOf(t, site(), { edits })).refusals, /without their API/);
   });
 
   const shared = {
@@ -237,7 +218,10 @@ describe('The paths of a site', () => {
   const next = (code: string): Files => ({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': code });
 
   it('are a line which says that the API becomes public', async (t) => {
-    assert.match((await planOf(t, site())).chosen, /^Send \/api to shop-api\. This makes that API public$/m);
+    assert.match(
+      (await planOf(t, site())).chosen,
+      /"paths": \{ "\/api": "api" \}, .. Everyone on the internet can call/,
+    );
   });
 
   const cases: Record<string, [Files, string]> = {
@@ -266,12 +250,12 @@ describe('The paths of a site', () => {
 
   it("are only offered if just the front end's server calls the API", async (t) => {
     const { offered } = await planOf(t, site(next('fetch(`${process.env.API}/api/notes`)')));
-    assert.match(offered, /Send \/api.*nothing shows that browsers call it/);
+    assert.match(offered, /"\/api": "api".*nothing shows that browsers call it/);
   });
 
   it('warn of a page that has the same path', async (t) => {
     const pages = vite(`fetch('/notes'); <Route path="/notes" />`);
-    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reloads the page \/notes/);
+    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).warnings, /reloads the page \/notes/);
   });
 
   it("are not in the API's own address if the development proxy removes them", async (t) => {
@@ -280,18 +264,18 @@ describe('The paths of a site', () => {
       ...proxy(String.raw`rewrite: (p) => p.replace(/^\/api/, '')`),
       '.env.example': 'VITE_API_URL=/api',
     };
-    assert.equal((await planOf(t, site(pages, WITHOUT_PREFIX))).values['VITE_API_URL'], addressMark('shop-api'));
+    assert.equal((await planOf(t, site(pages, WITHOUT_PREFIX))).values['VITE_API_URL'], '${{api.url}}');
   });
 
   it('are only offered if the front end owns /api', async (t) => {
     const { offered } = await planOf(t, site({ ...next("fetch('/api/notes')"), 'app/api/notes/route.js': '' }));
-    assert.match(offered, /Send \/api.*routes of its own/);
+    assert.match(offered, /"\/api": "api".*routes of its own/);
   });
 
   it("give way to the API's own address if it has no prefix", async (t) => {
     const made = await planOf(t, site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), WITHOUT_PREFIX));
     assert.equal(made.paths, '');
-    assert.match(made.chosen, /^App shop-api.*address of its own, which makes this API public/m);
+    assert.equal(made.apps, 'client/, server/');
   });
 
   it("can't replace a development proxy that removes the prefix", async (t) => {
@@ -341,7 +325,7 @@ describe('A site in a Compose file', () => {
 
   it('asks about the path of a proxy without a password', async (t) => {
     const { paths, asked, refusals } = await planOf(t, behind('nginx', PASSES));
-    assert.deepEqual([paths, asked, refusals], ['', 'May everyone on the internet call shop-backend?', '']);
+    assert.deepEqual([paths, asked, refusals], ['', 'May everyone on the internet call the API?', '']);
   });
 
   it("names the password in Traefik's labels", async (t) => {
@@ -352,7 +336,7 @@ describe('A site in a Compose file', () => {
   it('lets the nginx of its pages find the name of the container', async (t) => {
     const { paths, chosen } = await planOf(t, withNginx('proxy_pass http://rest:4000'));
     assert.equal(paths, '');
-    assert.match(chosen, /at http:\/\/rest/);
+    assert.match(chosen, /"internalName": "rest"/);
   });
 
   it('does not send /api past a password in that nginx', async (t) => {
@@ -392,7 +376,9 @@ describe('A site in a Compose file', () => {
       'client/Dockerfile': 'FROM node\nCMD ["npx", "vite", "--host"]',
       ...compose(...SERVICES),
     };
-    assert.match((await planOf(t, files)).chosen, /Write Dockerfile.production.*starts a development server/);
+    const { chosen, leftOut } = await planOf(t, files);
+    assert.match(chosen, /Write Dockerfile.production[^]*"dockerfile": "Dockerfile.production"/);
+    assert.match(leftOut, /Your own Dockerfile, because it or its service starts a development server/);
   });
 
   it("leaves out a development server in the service's command", async (t) => {
@@ -407,32 +393,24 @@ describe('A site in a Compose file', () => {
 
   it("takes the user's Dockerfile for production in place of a development server", async (t) => {
     const { chosen } = await planOf(t, { ...FOR_DEVELOPMENT, 'client/Dockerfile.prod': Dockerfile });
-    assert.match(chosen, /from client\/Dockerfile.prod$/m);
-  });
-
-  it('keeps the development server that an earlier version has released', async (t) => {
-    assert.doesNotMatch((await planOf(t, FOR_DEVELOPMENT, RELEASED)).chosen, /Dockerfile.production/);
+    assert.match(chosen, /"dockerfile": "Dockerfile.prod"/);
   });
 
   it('warns of a development server at the top', async (t) => {
     const files = { ...vite(), Dockerfile: 'FROM node\nCMD npx vite', ...inside('server', express()) };
-    assert.match((await planOf(t, files)).chosen, /Warning: it starts a development server/);
+    assert.match((await planOf(t, files)).warnings, /starts a development server/);
   });
 
   it('takes the port on which the service and the command agree, and not an outdated EXPOSE', async (t) => {
-    const { plan } = await planOf(t, {
+    const { app } = await planOf(t, {
       Dockerfile: 'FROM base\nEXPOSE 5000\nCMD ["serve", "--bind", "0.0.0.0:5002"]',
       ...compose('web: { build: ., ports: ["80:5002"] }'),
     });
-    assert.equal(chosenLines(plan, 'app')[0]?.port, 5002);
+    assert.equal(app.port, 5002);
   });
 
   it('has public pages, even if the API is built at the top', async (t) => {
     assert.equal((await planOf(t, API_AT_TOP)).apps, 'client/, private .');
-  });
-
-  it('keeps the public app that an earlier version has released', async (t) => {
-    assert.equal((await planOf(t, API_AT_TOP, RELEASED)).apps, '., private client/');
   });
 });
 

@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { addressMark, chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
-import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
+import { answered, compose, dependencies, Dockerfile, folderOf, planIn, planOf, withEnv, type Files } from './plans';
 
 const PG = dependencies('pg');
 const web = (fields: object): string => `web: ${JSON.stringify({ build: '.', ports: ['8000:8000'], ...fields })}`;
@@ -28,29 +27,31 @@ describe('What the user wrote wins', () => {
       APP_URL: 'https://shop.invalid',
       DB_POOL_NAME: 'main',
     };
-    const { values } = await planOf(
-      t,
-      { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) },
-      WITH_ENV,
-    );
-    assert.deepEqual(values, own);
+    const made = await planOf(t, { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) });
+    const generated = { generate: true };
+    assert.deepEqual(await withEnv(made), { ...own, ENCRYPTION_KEY: generated, SECRET_KEY: generated });
   });
 
   it('uses their own database instead of adding one, and asks for the key of its data', async (t) => {
     const own = { DB_HOST: 'db.invalid', DB_USER: 'me', DB_PASSWORD: 'mine' };
     const files = { ...PG, '.env': envFile(own), '.env.example': 'SECRET_KEY=' };
-    const sent = await planOf(t, files, WITH_ENV);
-    assert.deepEqual([sent.values, sent.missing], [own, ['SECRET_KEY']]);
-    assert.match(sent.offered, /PostgreSQL database, in place of your own DB_HOST/);
-    assert.equal((await planOf(t, files)).values['DB_PASSWORD'], '${{database.password}}');
+    const usual = await planOf(t, files);
+    assert.match(usual.asked, /^DB_HOST in .env leads to a server outside the cluster/);
+    assert.equal(usual.values['DB_PASSWORD'], '${{database.password}}');
+
+    const outside = await answered(usual, 1);
+    assert.deepEqual([await withEnv(outside), outside.app.database], [own, undefined]);
+    assert.ok(outside.missing.includes('SECRET_KEY'));
+    assert.doesNotMatch(outside.draft.text, /db\.invalid|mine/);
   });
 
   it('keeps the login of a second server, and has no refusal for a MongoDB outside', async (t) => {
     const second = { OLD_DB_HOST: 'old.invalid', OLD_DB_USER: 'me', OLD_DB_PASSWORD: 'mine' };
-    const both = await planOf(t, { ...PG, '.env': envFile({ ...second, DB_HOST: 'localhost' }) }, WITH_ENV);
-    assert.deepEqual(both.values, { ...second, DB_HOST: '${{database.host}}' });
+    const both = await planOf(t, { ...PG, '.env': envFile({ ...second, DB_HOST: 'localhost' }) });
+    assert.deepEqual(await withEnv(both), { ...second, DB_HOST: '${{database.host}}' });
     const mongo = { ...dependencies('mongoose'), '.env': 'STORE=mongodb+srv://me:mine@cluster.invalid/shop' };
-    assert.equal((await planOf(t, mongo, WITH_ENV)).refusals, '');
+    const { refusals, missing } = await planOf(t, mongo);
+    assert.deepEqual([refusals, missing], ['', ['STORE']]);
   });
 
   it('puts no secret into a public value, and no database into that of the tests', async (t) => {
@@ -66,8 +67,8 @@ describe('What the user wrote wins', () => {
       OTHER: 'http://localhost:9',
     };
     assert.deepEqual((await planOf(t, compose(web({ environment })))).values, {
-      CLIENT_DOMAIN: `${addressMark('shop')}/a`,
-      ALLOWED_HOSTS: 'shop.invalid \0host shop\0 shop.localhost',
+      CLIENT_DOMAIN: '${{site.url}}/a',
+      ALLOWED_HOSTS: 'shop.invalid ${{site.host}} ${{site.localHost}}',
     });
   });
 
@@ -81,21 +82,6 @@ describe('What the user wrote wins', () => {
     const { values } = await planOf(t, compose(web({ environment }), 'redis: { image: redis }'));
     assert.deepEqual(values, { CELERY_BROKER_URL: '${{redis.url}}/1', A: '${{redis.url}}', B: '${{redis.url}}/2' });
   });
-
-  for (const [title, situation] of Object.entries({
-    'was kept': { keptData: ['shop'] },
-    'was filled before the first release': { existing: new Map([['shop', { ...BARE, hasDatabase: true }]]) },
-  }))
-    it(`asks before it generates a key for a database that ${title}`, async (t) => {
-      const asked = await planOf(t, { artisan: '' }, situation);
-      assert.deepEqual([asked.missing, asked.values['APP_KEY']], [['APP_KEY'], undefined]);
-      const answered = await planOf(
-        t,
-        { artisan: '' },
-        { ...situation, edits: new Map([['/value/APP_KEY', { isChosen: false }]]) },
-      );
-      assert.deepEqual([answered.missing, typeof answered.values['APP_KEY']], [[], 'object']);
-    });
 });
 
 describe('A guess never exposes or destroys', () => {
@@ -110,24 +96,15 @@ describe('A guess never exposes or destroys', () => {
   };
 
   it("makes only the folder's own app public, and only offers an image", async (t) => {
-    const { plan, offered } = await planOf(t, OTHERS);
+    const { file, offered } = await planOf(t, OTHERS);
     assert.deepEqual(
-      chosenLines(plan, 'app').map(({ app, isPrivate }) => [app, isPrivate]),
+      file.apps.map((app) => [app.key, app.public]),
       [
-        ['shop', false],
-        ['shop-admin', true],
+        ['site', undefined],
+        ['admin', false],
       ],
     );
-    assert.match(offered, /^Private app shop-traces/m);
-  });
-
-  it('does not take another app for done that has only been created', async (t) => {
-    const existing = new Map([
-      ['shop', { ...BARE, isReleased: true }],
-      ['shop-admin', BARE],
-    ]);
-    const [, admin] = chosenLines((await planOf(t, OTHERS, { existing })).plan, 'app');
-    assert.deepEqual([admin?.isDone, admin?.isPrivate], [false, true]);
+    assert.match(offered, /"traces": \{[^]*"public": false/);
   });
 
   const IN_REPOSITORY: Record<string, Files> = {
@@ -143,9 +120,10 @@ describe('A guess never exposes or destroys', () => {
   };
   for (const [title, files] of Object.entries(IN_REPOSITORY))
     it(`generates or asks for a secret that stands in ${title}`, async (t) => {
-      const { values, missing } = await planOf(t, files, WITH_ENV);
+      const made = await planOf(t, files);
+      const values = await withEnv(made);
       assert.deepEqual(
-        [values['ADMIN_PASSWORD'], typeof values['SECRET_KEY'], missing],
+        [values['ADMIN_PASSWORD'], typeof values['SECRET_KEY'], made.missing],
         [undefined, 'object', ['ADMIN_PASSWORD']],
       );
     });
@@ -155,17 +133,17 @@ describe('A guess never exposes or destroys', () => {
       'LINKS_URL=https://the-authors-demo.invalid\nSMTP_HOST=mail-server\nSKIP_LOGIN=true\nDB_TYPE=postgres\n\n# Required\nADMIN=author@demo.invalid';
     const { values, offered } = await planOf(t, { ...PG, '.env.example': example });
     assert.deepEqual(values, { DB_TYPE: 'postgres' });
-    assert.match(offered, /LINKS_URL, SMTP_HOST, SKIP_LOGIN/);
+    assert.match(offered, /LINKS_URL[^]*SMTP_HOST[^]*SKIP_LOGIN/);
   });
 
   it('runs no script at every release that is meant to run once', async (t) => {
     const scripts = { postdeploy: 'php artisan migrate:fresh --seed' };
     const manifest = { scripts, environments: { review: { scripts: { ...scripts, dokku: { predeploy: 'wipe' } } } } };
     const heroku = await planOf(t, { artisan: '', 'app.json': JSON.stringify(manifest) });
-    assert.match(heroku.chosen, /^Release command: php artisan migrate --force$/m);
+    assert.equal(heroku.app.release, 'php artisan migrate --force');
     assert.match(heroku.leftOut, /"postdeploy"/);
     const seeding = await planOf(t, compose(web({}), 'setup: { build: ., command: rails db:migrate db:seed }'));
-    assert.match(seeding.offered, /Release command: rails db:migrate db:seed/);
+    assert.match(seeding.offered, /"release": "rails db:migrate db:seed/);
   });
 });
 
@@ -199,16 +177,20 @@ describe('A command is chosen only if it can run', () => {
     [{ ...PRISMA, 'prisma/models/user.prisma': '' }, 'npx prisma migrate deploy --schema prisma'],
     [DRIZZLE, 'npx drizzle-kit migrate'],
     [{ Gemfile: 'gem "pg"', 'bin/rails': '' }, 'bin/rails db:prepare'],
-    [{ ...PYTHON, 'manage.py': '', Procfile: 'release: mine\r\n' }, 'mine'],
     [{ 'fly.toml': '[deploy]\n# release_command = \'old\'\n"release_command" = "say \\"a\\""' }, 'say "a"'],
     [{ 'render.yaml': 'services:\n  - { type: web, preDeployCommand: mine }' }, 'mine'],
     [compose(web({}), 'migrate: { build: ., command: [up, a b] }'), "up 'a b'"],
   ];
   for (const [files, command] of CHOSEN)
     it(`chooses ${command} for ${Object.keys(files).join(', ')}`, async (t) => {
-      const { chosen, offered } = await planOf(t, files);
-      assert.ok(chosen.split('\n').includes(`Release command: ${command}`), `${chosen}\n${offered}`);
+      const { app, offered } = await planOf(t, files);
+      assert.equal(app.release, command, offered);
     });
+
+  it("leaves the Procfile's release command to it", async (t) => {
+    const { draft } = await planOf(t, { ...PYTHON, 'manage.py': '', Procfile: 'release: mine\r\n' });
+    assert.doesNotMatch(draft.text, /release|init/);
+  });
 
   const OFFERED: [Files, RegExp][] = [
     [
@@ -233,7 +215,7 @@ describe('A command is chosen only if it can run', () => {
   for (const [files, reason] of OFFERED)
     it(`only offers it, and says why: ${reason.source}`, async (t) => {
       const { chosen, offered } = await planOf(t, files);
-      assert.doesNotMatch(chosen, /Release command/);
+      assert.doesNotMatch(chosen, /"release"/);
       assert.match(offered, new RegExp(`${reason.source}.*Without it, no migration runs`));
     });
 });
@@ -242,9 +224,9 @@ describe('The plan says only what it has checked', () => {
   it("names the lines of Django's settings that must change, and no comment", async (t) => {
     const settings = `"""\nDEBUG = False\n"""\nSECRET_KEY = 'django-insecure-a'\nDEBUG = True\nALLOWED_HOSTS = []\n# 'HOST': 'db',\nDATABASES = {\n    'default': {\n        'ENGINE': 'django.db.backends.sqlite3',\n    }\n}`;
     const files = { ...compose(web({}), 'db: { image: postgres }'), 'manage.py': '', 'requirements.txt': 'psycopg2' };
-    const { plan, leftOut } = await planOf(t, { ...files, 'shop/settings.py': settings });
+    const { draft, leftOut } = await planOf(t, { ...files, 'shop/settings.py': settings });
     assert.deepEqual(
-      plan.refusals.map(({ source }) => source),
+      draft.refusals.map(({ source }) => source),
       [5, 6, 8].map((line) => `shop/settings.py:${line}`),
     );
     assert.match(leftOut, /SECRET_KEY/);
@@ -256,7 +238,7 @@ describe('The plan says only what it has checked', () => {
     const files = { ...PG, ...compose(web({ volumes: ['data:/data'], environment: { FILE: '/data/a.sqlite' } })) };
     const { missing, chosen } = await planOf(t, { ...files, 'app.js': 'open(process.env.STORE ?? "sqlite")' });
     assert.deepEqual(missing, ['STORE']);
-    assert.doesNotMatch(chosen, /Shared folder/);
+    assert.doesNotMatch(chosen, /"uploads"/);
   });
 
   it('asks only for the values that the code requires', async (t) => {
@@ -305,12 +287,13 @@ describe('The plan says only what it has checked', () => {
         Pipfile: toml,
         'fly.toml': toml,
       });
-      assert.match(chosen, /PostgreSQL/);
+      assert.match(chosen, /"database"/);
     }
   });
 
   it('says that the build gets .env, unless it does not', async (t) => {
-    const says = async (files: Files) => /build gets \.env/.test((await planOf(t, { '.env': 'A=b', ...files })).chosen);
+    const says = async (files: Files) =>
+      /build gets \.env/.test((await planOf(t, { '.env': 'A=b', ...files })).warnings);
     assert.deepEqual(
       [await says({}), await says({ '.dockerignore': '.env' }), await says({ Dockerfile: 'FROM a\nCOPY src .' })],
       [true, false, false],
@@ -333,27 +316,18 @@ describe('The plan says only what it has checked', () => {
       ['live', 'live'],
       ['dev', 'production'],
     ]) {
-      const { plan } = await planOf(t, { Dockerfile: stages, ...compose(web({ build: { target } })) });
-      assert.match(JSON.stringify(chosenLines(plan, 'app')[0]?.deploys), new RegExp(`"stage":"${stage}","port":80}`));
+      const { app } = await planOf(t, { Dockerfile: stages, ...compose(web({ build: { target } })) });
+      assert.deepEqual([app.stage, app.port], [stage, undefined]);
     }
   });
 
   it('means by a command and an env file what Compose means', async (t) => {
-    const { chosen, values } = await planOf(
-      t,
-      {
-        ...compose(web({ command: 'serve --port ${PORT:-8000} --allow * "a b"', env_file: 'more.env' })),
-        'more.env': `A=1\nB='\${A}'\nC=$A$$\nD="\\$A $A"`,
-      },
-      WITH_ENV,
-    );
-    assert.match(chosen, /: serve --port "\$\{PORT:-8000\}" --allow '\*' 'a b'\. /m);
-    assert.deepEqual(values, { A: '1', B: '${A}', C: '1$', D: '$A 1' });
-  });
-
-  it('refuses a program the loss of a volume', async (t) => {
-    const { refusals } = await planOf(t, compose(web({ volumes: ['uploads:/app/uploads'] })), { lacksBucket: true });
-    assert.match(refusals, /\/app\/uploads would be lost/);
+    const made = await planOf(t, {
+      ...compose(web({ command: 'serve --port ${PORT:-8000} --allow * "a b"', env_file: 'more.env' })),
+      'more.env': `A=1\nB='\${A}'\nC=$A$$\nD="\\$A $A"`,
+    });
+    assert.equal(made.app.processes?.['web']?.command, `serve --port "\${PORT:-8000}" --allow '*' 'a b'`);
+    assert.deepEqual(await withEnv(made), { A: '1', B: '${A}', C: '1$', D: '$A 1' });
   });
 
   const WITHOUT_DOCKERFILE: [Files, RegExp][] = [

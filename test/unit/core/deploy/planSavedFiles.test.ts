@@ -1,8 +1,7 @@
 /** What the plan can't use or can't reach is named, with its cause. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
-import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type Files } from './plans';
+import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, readInit, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 
 const USERS = 'CREATE TABLE users (id int);\n';
@@ -19,12 +18,12 @@ describe('A schema', () => {
       const { leftOut, chosen } = await planOf(t, { ...dependencies('pg'), 'schema.sql': text });
       assert.match(leftOut, /^schema.sql, which/m);
       assert.match(leftOut, cause);
-      assert.doesNotMatch(chosen + leftOut, /Create the tables|none were found/);
+      assert.doesNotMatch(chosen + leftOut, /"init": \{|none were found/);
     });
 
   it('is found in a folder with a version, and read with CR line ends', async (t) => {
-    const { plan } = await planOf(t, { ...dependencies('pg'), 'db.v2/schema.sql': `-- Users\r${USERS.trim()}\r` });
-    assert.equal(chosenLines(plan, 'tables')[0]?.sql[0]?.text, `-- Users\n${USERS}`);
+    const made = await planOf(t, { ...dependencies('pg'), 'db.v2/schema.sql': `-- Users\r${USERS.trim()}\r` });
+    assert.equal((await readInit(made)).sql[0]?.text, `-- Users\n${USERS}`);
   });
 });
 
@@ -46,7 +45,7 @@ describe('app.json', () => {
       formation: [{ process: 'web', quantity: 2 }],
     };
     const { chosen, leftOut } = await planOf(t, { 'app.json': JSON.stringify(given) });
-    assert.match(chosen, /Redis[^]*2 web processes/);
+    assert.match(chosen, /"redis"[^]*"web": \{ "count": 2/);
     assert.match(leftOut, /"env.A" in app.json, which is not valid/);
   });
 
@@ -82,16 +81,16 @@ describe('A development proxy', () => {
 describe('The plan names', () => {
   it("the API's routes that no path leads to", async (t) => {
     const api = express("app.use('/api', a); app.get('/auth/google', b); app.post('/webhooks/payments', c)");
-    const { plan, leftOut } = await draftPlanOf(t, site(vite(), api));
-    assert.deepEqual(chosenLines(plan, 'paths')[0]?.otherPrefixes, ['/auth', '/webhooks']);
-    assert.match(leftOut, /routes of shop-api below \/auth, \/webhooks/);
+    const { offered, leftOut } = await draftPlanOf(t, site(vite(), api));
+    assert.match(offered, /"\/auth": "api"[^]*"\/webhooks": "api"/);
+    assert.match(leftOut, /routes of the API below \/auth, \/webhooks/);
   });
 
   it('a mail setting for development', async (t) => {
     const files = compose(
       'web: { build: ., environment: [EMAIL_BACKEND=django.core.mail.backends.console.EmailBackend] }',
     );
-    assert.match((await planOf(t, files)).chosen, /the app delivers no mail, because it gets EMAIL_BACKEND/);
+    assert.match((await planOf(t, files)).warnings, /The app delivers no mail, because it gets EMAIL_BACKEND/);
   });
 
   const settings = {

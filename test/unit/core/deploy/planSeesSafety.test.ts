@@ -1,8 +1,7 @@
 /** The plan runs or exposes something unasked only if it sees that this is safe, and ordinary projects are not asked. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { chosenLines, warningsForProgram } from '../../../../src/core/deploy/guess/plan/plan';
-import { BARE, compose, dependencies, folderOf, planIn, planOf, type Files } from './plans';
+import { compose, dependencies, folderOf, planIn, planOf, readInit, type Files } from './plans';
 import { express, manifest, site, vite } from './sites';
 
 const USERS = 'CREATE TABLE users (id serial, name text, password_hash text);\n';
@@ -39,10 +38,10 @@ const drizzle = (url: string): Files => ({
   'drizzle.config.ts': `export default { dialect: 'postgresql', dbCredentials: { url: ${url} } }`,
 });
 
-async function runsOf(t: TestContext, files: Files, situation = {}) {
+async function runsOf(t: TestContext, files: Files) {
   const all = { Dockerfile: NODE, ...dependencies('pg'), '.dockerignore': '.env', ...files };
-  const made = await planOf(t, all, situation);
-  return { ...made, runs: chosenLines(made.plan, 'tables', 'release').length > 0 };
+  const made = await planOf(t, all);
+  return { ...made, runs: made.app.release !== undefined || (await readInit(made)).run.length > 0 };
 }
 
 describe('The owner is asked, and nothing runs for a program, with', () => {
@@ -92,10 +91,10 @@ describe('The owner is asked, and nothing runs for a program, with', () => {
   };
   for (const [title, files] of Object.entries(cases))
     it(title, async (t) => {
-      const { runs, asked, refusals, plan } = await runsOf(t, files);
+      const { runs, asked, refusals, forProgram } = await runsOf(t, files);
       assert.deepEqual([runs, refusals], [false, '']);
       assert.match(asked, /^Run /);
-      assert.match(warningsForProgram(plan).join(), /The deploy does not run/);
+      assert.match(forProgram, /The deploy does not run/);
     });
 });
 
@@ -138,10 +137,7 @@ describe('The plan asks no question about', () => {
 const services = (pages = '', ...more: string[]): Files =>
   compose(`web: { build: client, ports: [80], ${pages} }`, 'api: { build: server, expose: [4000] }', ...more);
 
-async function siteOf(t: TestContext, files: Files) {
-  const made = await planIn(await folderOf(t, { ...services(), ...files }));
-  return { ...made, paths: chosenLines(made.plan, 'paths').flatMap(({ prefixes }) => prefixes) };
-}
+const siteOf = async (t: TestContext, files: Files) => await planIn(await folderOf(t, { ...services(), ...files }));
 
 describe('An API becomes public only after a question with', () => {
   const PASSES = 'location /api/ { proxy_pass http://api:4000; }';
@@ -165,7 +161,7 @@ describe('An API becomes public only after a question with', () => {
   for (const [title, files] of Object.entries(cases))
     it(title, async (t) => {
       const { paths, asked, refusals } = await siteOf(t, files);
-      assert.deepEqual([paths, asked, refusals], [[], 'May everyone on the internet call shop-api?', '']);
+      assert.deepEqual([paths, asked, refusals], [[], 'May everyone on the internet call the API?', '']);
     });
 });
 
@@ -206,25 +202,10 @@ describe('A proxy before one app', () => {
   };
   for (const [title, [files, isRefused]] of Object.entries(cases))
     it(`${isRefused ? 'is refused' : 'is only a warning'} with ${title}`, async (t) => {
-      const { refusals, plan } = await planOf(t, files);
+      const { refusals, forProgram } = await planOf(t, files);
       assert.equal(refusals !== '', isRefused);
-      assert.match(warningsForProgram(plan).join(), /(?:proxy|service) edge/);
+      assert.match(forProgram, /(?:proxy|service) edge/);
     });
-});
-
-describe('A program goes on with a warning, as in version 0.7.0, without', () => {
-  it('APP_KEY beside a database that exists', async (t) => {
-    const existing = new Map([['shop', { ...BARE, hasDatabase: true }]]);
-    const { missing, plan } = await runsOf(t, { '.env.example': 'APP_KEY=' }, { existing });
-    assert.deepEqual(missing, []);
-    assert.match(warningsForProgram(plan).join(), /APP_KEY of shop has no value/);
-  });
-
-  it('the required values of an app.json that has an invalid entry', async (t) => {
-    const { missing, plan } = await planOf(t, { 'app.json': '{ "env": { "REGION": {}, "OTHER": null } }' });
-    assert.deepEqual(missing, []);
-    assert.match(warningsForProgram(plan).join(), /REGION of shop has no value/);
-  });
 });
 
 describe('The plan says where it has stopped searching', () => {

@@ -15,5 +15,5 @@ const CASES: Record<string, [Files, string[]]> = {
 for (const [name, [files, generated]] of Object.entries(CASES))
   it(`The plan generates ${name}`, async (t) => {
     const { chosen } = await planOf(t, { ...dependencies('pg'), ...files });
-    assert.deepEqual([...(chosen.match(/(?<=Generate )\w+/g) ?? [])], generated);
+    assert.deepEqual([...(chosen.match(/\w+(?=": \{ "generate")/g) ?? [])], generated);
   });

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withNewAddress } from '../../../../src/core/deploy/guess/plan/newAddresses';
-import { addressMark, chosenLines, socketMark } from '../../../../src/core/deploy/guess/plan/plan';
 import { draftPlanOf, type Files } from './plans';
 
-const PAGES = addressMark('shop');
+const PAGES = '${{site.url}}';
 const VALUE = 'import.meta.env.VITE_API_URL';
 
 const site = (client: string, server = ''): Files => ({
@@ -37,7 +36,7 @@ describe("The pages' value for their API", () => {
     [
       'keeps the scheme of a WebSocket',
       `open(${VALUE} || 'ws://localhost:4000/api/ws');\nfetch('/api/notes')`,
-      `${socketMark('shop')}/api/ws`,
+      '${{site.socketUrl}}/api/ws',
     ],
   ] as const;
   for (const [title, client, expected] of cases)
@@ -60,17 +59,14 @@ describe("The pages' value for their API", () => {
   });
 
   it('is internal for the server of the pages, and reaches the build of its rewrites', async (t) => {
-    const { values, plan } = await draftPlanOf(t, {
+    const { values, app } = await draftPlanOf(t, {
       ...site(''),
       'client/package.json':
         '{ "scripts": { "build": "next build", "start": "next start" }, "dependencies": { "next": "15" } }',
       'client/next.config.js': "const target = process.env.BACKEND_URL || 'http://localhost:4000';",
     });
-    assert.equal(values['BACKEND_URL'], 'http://shop-api.internal');
-    assert.deepEqual(
-      chosenLines(plan, 'values').flatMap(({ forBuild }) => forBuild),
-      ['BACKEND_URL'],
-    );
+    assert.equal(values['BACKEND_URL'], '${{api.internalUrl}}');
+    assert.deepEqual(app.buildEnv, ['BACKEND_URL']);
   });
 
   it('follows HTTPS as a WebSocket too', () => {

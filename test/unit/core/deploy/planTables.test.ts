@@ -1,8 +1,7 @@
 /** What the plan takes to create the tables of a project without a framework's migrations. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
-import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type Files } from './plans';
+import { answered, compose, dependencies, draftPlanOf, folderOf, planIn, planOf, readInit, type Files } from './plans';
 
 const USERS = 'CREATE TABLE users (id serial PRIMARY KEY, name text);\n';
 const NOTES = 'CREATE TABLE notes (id serial, author int REFERENCES users);\n';
@@ -20,9 +19,7 @@ const mounting = (...volumes: string[]): Files =>
 
 async function tablesOf(t: TestContext, files: Files) {
   const made = await planOf(t, { ...dependencies('pg'), ...files });
-  const lines = chosenLines(made.plan, 'tables');
-  const sql = lines.flatMap((line) => line.sql).filter(({ text }) => text.trim() !== '');
-  return { ...made, sql, run: [...sql.map(({ file }) => file), ...lines.flatMap(({ script }) => script ?? [])] };
+  return { ...made, ...(await readInit(made)) };
 }
 
 const CASES: Record<string, [files: Files, run: string[]]> = {
@@ -151,15 +148,33 @@ describe('For an empty database, the plan chooses', () => {
 
 describe('The plan of the tables', () => {
   it('asks if a schema and the migrations can each create them', async (t) => {
-    const { run, chosen } = await tablesOf(t, { 'schema.sql': USERS, 'migrations/1.sql': USERS });
-    assert.deepEqual(run, []);
-    assert.match(chosen, /Ask which of these creates the tables: migrations\/, schema.sql/);
+    const made = await tablesOf(t, { 'schema.sql': USERS, 'migrations/1.sql': USERS });
+    assert.deepEqual(made.run, []);
+    assert.deepEqual(
+      made.draft.questions[0]?.answers.map(({ label }) => label),
+      ['migrations/', 'schema.sql', 'None of These'],
+    );
+    assert.match(made.leftOut, /^schema.sql, which may create the tables too/);
+    for (const [answer, run] of [['migrations/1.sql'], ['schema.sql'], []].entries())
+      assert.deepEqual((await readInit(await answered(made, answer))).run, run);
   });
 
-  it('only offers sample data, also if Compose mounts it', async (t) => {
+  it('names a schema that it leaves to the release command', async (t) => {
+    const tool = { dependencies: { pg: '8', 'node-pg-migrate': '8' }, scripts: { migrate: 'node-pg-migrate up' } };
+    const { app, leftOut } = await tablesOf(t, {
+      Dockerfile: 'FROM node\nCOPY . .\nRUN npm ci\nEXPOSE 80',
+      'package.json': JSON.stringify(tool),
+      'migrations/1_notes.js': '',
+      'schema.sql': USERS,
+    });
+    assert.equal(app.release, 'npm run migrate');
+    assert.match(leftOut, /^schema.sql, because the release command is expected to create the tables/);
+  });
+
+  it('only names sample data, also if Compose mounts it', async (t) => {
     const files = { 'db/1.sql': USERS, 'db/2.sql': ROWS, 'db/3.sh': '' };
-    const { offered, leftOut } = await tablesOf(t, { ...mounting('./db:/docker-entrypoint-initdb.d:ro'), ...files });
-    assert.match(offered, /Insert the sample data from db\/2.sql/);
+    const { leftOut } = await tablesOf(t, { ...mounting('./db:/docker-entrypoint-initdb.d:ro'), ...files });
+    assert.match(leftOut, /The sample data of db\/2.sql/);
     assert.match(leftOut, /The shell scripts .* Only its SQL files are applied/);
   });
 
@@ -171,7 +186,7 @@ describe('The plan of the tables', () => {
   it('offers no release command that drops tables', async (t) => {
     const files = { 'migrate.js': APPLYING, 'schema.sql': `DROP TABLE users;${USERS}` };
     const { offered } = await tablesOf(t, { ...scripts({ migrate: 'node migrate.js' }), ...files });
-    assert.doesNotMatch(offered, /Release command/);
+    assert.doesNotMatch(offered, /"release"/);
   });
 
   it('takes the placeholder of a written Dockerfile for no database outside', async (t) => {
@@ -183,11 +198,11 @@ describe('The plan of the tables', () => {
     };
     const { chosen, dockerfile } = await draftPlanOf(t, files);
     assert.match(dockerfile, /postgres\S+\.invalid/);
-    assert.match(chosen, /Create the tables with node init.js/);
+    assert.match(chosen, /"init": \{ "command": "node init.js"/);
   });
 
   it('turns on pgvector for a file that needs it', async (t) => {
-    assert.match((await tablesOf(t, { 'a.sql': `CREATE EXTENSION vector;${USERS}` })).chosen, /with pgvector/);
+    assert.match((await tablesOf(t, { 'a.sql': `CREATE EXTENSION vector;${USERS}` })).chosen, /"vector": true/);
   });
 });
 
@@ -202,11 +217,14 @@ describe('A member of a workspace that is deployed alone', () => {
     (await planIn(`${await folderOf(t, { ...WORKSPACE, ...files })}/api`)).chosen;
 
   it("gets its sibling's SQL", async (t) => {
-    assert.match(await chosenWith(t, { 'db/schema.sql': USERS }), /Create the tables from ..\/db\/schema.sql/);
+    assert.match(await chosenWith(t, { 'db/schema.sql': USERS }), /"sql": \["..\/db\/schema.sql/);
   });
 
   it("gets its sibling's script", async (t) => {
-    assert.match(await chosenWith(t, { 'db/scripts/init.js': SCRIPT }), /with cd \/app\/db && node scripts\/init.js/);
+    assert.match(
+      await chosenWith(t, { 'db/scripts/init.js': SCRIPT }),
+      /"command": "cd \/app\/db && node scripts\/init.js/,
+    );
   });
 });
 
@@ -217,15 +235,12 @@ describe('A Go project', () => {
   it('gets goose for its files', async (t) => {
     assert.match(
       (await draftPlanOf(t, { ...GO, ...GOOSE })).chosen,
-      /Release command: GOOSE_DRIVER=postgres GOOSE_DBSTRING=\S+ \S+goose -dir sql up$/m,
+      /"release": "GOOSE_DRIVER=postgres GOOSE_DBSTRING=\S+ \S+goose -dir sql up"/,
     );
   });
 
   it('gets golang-migrate for its files', async (t) => {
-    assert.match(
-      (await draftPlanOf(t, { ...GO, 'db/1_a.up.sql': USERS })).chosen,
-      /Release command: \S+migrate -path db/,
-    );
+    assert.match((await draftPlanOf(t, { ...GO, 'db/1_a.up.sql': USERS })).chosen, /"release": "\S+migrate -path db/);
   });
 
   it('gets nothing if it runs the tool itself', async (t) => {
@@ -234,19 +249,19 @@ describe('A Go project', () => {
       ...GOOSE,
       'db.go': 'import "github.com/pressly/goose/v3"',
     });
-    assert.doesNotMatch(chosen + dockerfile, /goose|Create the tables/);
+    assert.doesNotMatch(chosen + dockerfile, /goose|"init"/);
   });
 
   it('gets its files once if its own Dockerfile lacks the tool', async (t) => {
-    assert.match((await planOf(t, { ...GO, ...GOOSE })).chosen, /Create the tables from sql\/001_users.sql/);
+    assert.deepEqual((await readInit(await planOf(t, { ...GO, ...GOOSE }))).run, ['sql/001_users.sql']);
   });
 });
 
 describe('The line of many SQL files', () => {
-  it('names their folder and their number', async (t) => {
+  it('names their folder', async (t) => {
     const files = [1, 2, 3, 4, 5, 6].map(
       (step) => [`db/00${step}_add.sql`, `CREATE TABLE t${step} (id int);`] as const,
     );
-    assert.match((await tablesOf(t, Object.fromEntries(files))).chosen, /from 6 SQL files in db\/, only/);
+    assert.deepEqual((await tablesOf(t, Object.fromEntries(files))).app.init, { sql: ['db/'] });
   });
 });

@@ -1,7 +1,7 @@
 /** The plan names what it does not understand. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV } from './plans';
+import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv } from './plans';
 import { withNewAddress } from '../../../../src/core/deploy/guess/plan/newAddresses';
 
 const PG = dependencies('pg');
@@ -54,19 +54,18 @@ describe('The database of a plan', () => {
     for (const files of [dependencies('@neondatabase/serverless'), dependencies('@vercel/postgres'), neon]) {
       const { chosen, refusals } = await planOf(t, files);
       assert.match(refusals, /Switch to pg, or give the app your own DATABASE_URL/);
-      assert.doesNotMatch(chosen, /PostgreSQL/);
+      assert.doesNotMatch(chosen, /"database"/);
     }
-    const existing = new Map([['shop', { ...BARE, configNames: ['DATABASE_URL'] }]]);
-    assert.equal((await planOf(t, neon, { existing })).refusals, '');
-    assert.match((await planOf(t, { ...both, 'db.ts': "import pg from 'pg';" })).chosen, /PostgreSQL/);
+    assert.equal((await planOf(t, neon, having('env/DATABASE_URL'))).refusals, '');
+    assert.match((await planOf(t, { ...both, 'db.ts': "import pg from 'pg';" })).chosen, /"database"/);
   });
 });
 
 describe('The values of a plan', () => {
   it('come from .env.local before .env, also beside a line with only a name', async (t) => {
     const files = { ...compose('web: { build: ., ports: [8000] }'), '.env': 'A=1\nALONE\nB=1', '.env.local': 'A=2' };
-    const { values, refusals } = await planOf(t, files, WITH_ENV);
-    assert.deepEqual([values, refusals], [{ A: '2', B: '1' }, '']);
+    const made = await planOf(t, files);
+    assert.deepEqual([await withEnv(made), made.refusals], [{ A: '2', B: '1' }, '']);
   });
 
   it('name what the code reads without any default', async (t) => {
@@ -74,7 +73,7 @@ describe('The values of a plan', () => {
       'use(process.env.STORE_SERVICE_KEY, process.env.REGION, process.env.LIMIT || 5, process.env.COLOUR, process.env.VERCEL_URL);';
     const { leftOut, offered } = await planOf(t, { 'lib/store.ts': code, Dockerfile: `${Dockerfile}ENV COLOUR=red` });
     assert.match(leftOut, /^Variables that have no value.*: REGION$/);
-    assert.match(offered, /^Ask for STORE_SERVICE_KEY, a secret/);
+    assert.match(offered, /"STORE_SERVICE_KEY": \{ "ask": true, "optional": true \}.*reads this secret/);
   });
 });
 
@@ -109,7 +108,7 @@ describe('A file that the plan reads', () => {
       { 'render.yaml': 'services: [{ disk: { mountPath: /data } }]' },
     ]) {
       assert.match((await planOf(t, files)).refusals, /keeps data in \/data, which would be lost/);
-      assert.match((await planOf(t, { ...files, ...PG })).chosen, /Shared folder at \/data/);
+      assert.match((await planOf(t, { ...files, ...PG })).chosen, /"uploads": "\/data"/);
     }
   });
 
@@ -122,7 +121,7 @@ describe('A file that the plan reads', () => {
         'worker: { build: ., command: b, stop_grace_period: 2h }',
       ),
     );
-    assert.match(chosen, /jobs process with 90 seconds to shut down[^]*worker process with 600 seconds/);
+    assert.match(chosen, /"jobs".*"stopSeconds": 90 [^]*"worker".*"stopSeconds": 600 /);
     assert.match(leftOut, /of web, .* at most 30 seconds[^]*of worker, .* at most 600 seconds/);
   });
 
@@ -134,7 +133,7 @@ describe('A file that the plan reads', () => {
       ),
       'compose.prod.yaml': 'services: { web: { build: ., environment: { B: b } } }',
     });
-    assert.match(chosen, /PostgreSQL[^]*Shared folder/);
+    assert.match(chosen, /"database"[^]*"uploads"/);
     assert.deepEqual(values, { A: 'a', B: 'b' });
   });
 
@@ -170,8 +169,8 @@ describe('A tool that is newer than those we know', () => {
   }))
     it(`has its command offered: ${name}`, async (t) => {
       const { chosen, offered } = await planOf(t, files);
-      assert.match(chosen, /PostgreSQL/);
-      assert.match(offered, new RegExp(`Release command.*${name} is newer`));
+      assert.match(chosen, /"database"/);
+      assert.match(offered, new RegExp(`"(?:release|init)".*${name} is newer`));
     });
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BARE, compose, dependencies, draftPlanOf, planOf, WITH_ENV, type Files } from './plans';
+import { compose, dependencies, draftPlanOf, planOf, withEnv, type Files } from './plans';
 
 const go = (code: string): Files => ({
   'go.mod': 'module shop\nrequire github.com/jackc/pgx/v5 v5.0.0\n',
@@ -55,11 +55,11 @@ describe('A value for the database, without an example file', () => {
       assert.deepEqual((await planOf(t, node(code))).values, { NODE_ENV: 'production' });
     });
 
-  it('replaces a server outside only if the user adds the database', async (t) => {
+  it('does not replace a server outside', async (t) => {
     const files = { ...node(''), ...compose('web: { build: ., environment: { DB_HOST: db.shop.org } }') };
-    assert.equal((await planOf(t, files)).values['DB_HOST'], 'db.shop.org');
-    const edits = new Map([['/postgres', { isChosen: true }]]);
-    assert.equal((await planOf(t, files, { edits })).values['DB_HOST'], withReferences('<host>'));
+    const { values, offered } = await planOf(t, files);
+    assert.equal(values['DB_HOST'], 'db.shop.org');
+    assert.match(offered, /"database": true.*DB_HOST names a server of your own/);
   });
 });
 
@@ -74,7 +74,7 @@ describe('A secret that the code reads', () => {
     it(`is asked for if it has a default, in form ${index + 1}`, async (t) => {
       assert.match(
         (await planOf(t, files)).chosen,
-        /Ask for SHOP_PASSWORD, because the app would otherwise use the default/,
+        /"SHOP_PASSWORD": \{ "ask": true \}.*the app uses the default in its code/,
       );
     });
 
@@ -85,11 +85,11 @@ describe('A secret that the code reads', () => {
   });
 
   it('is generated only if no other service has to know it', async (t) => {
-    const { chosen } = await planOf(
+    const { values } = await planOf(
       t,
       node('process.env.JWT_KEY, process.env.SUPABASE_JWT_SECRET, process.env.jwtSecret'),
     );
-    assert.match(chosen, /^Generate JWT_KEY, jwtSecret$/m);
+    assert.deepEqual(values, { JWT_KEY: { generate: true }, jwtSecret: { generate: true } });
   });
 });
 
@@ -123,12 +123,12 @@ describe('The public values of pages', () => {
     'index.html': '<p>',
   };
 
-  it('are shown as the build takes them from .env', async (t) => {
+  it('are left to the build, which takes them from .env', async (t) => {
     const made = await draftPlanOf(t, {
       ...vite,
       '.env': 'VITE_API_URL=http://localhost:4000\nVITE_LOGIN=https://a.org',
     });
-    assert.match(made.chosen, /^Build with the public VITE_LOGIN,/m);
+    assert.doesNotMatch(made.chosen, /VITE_LOGIN/);
     assert.deepEqual(made.missing, ['VITE_API_URL']);
     assert.doesNotMatch(made.offered + made.leftOut, /VITE_/);
   });
@@ -136,12 +136,6 @@ describe('The public values of pages', () => {
   it('are asked for if a component would call localhost', async (t) => {
     const component = { 'src/components/List.vue': "fetch(import.meta.env.VITE_API || 'http://localhost:8080')" };
     assert.deepEqual((await draftPlanOf(t, { ...vite, ...component })).missing, ['VITE_API']);
-  });
-
-  it('are no new need in a clone without .env', async (t) => {
-    const files = { Dockerfile: 'FROM node', 'api.js': "import.meta.env.VITE_API || 'http://localhost:4000'" };
-    const existing = new Map([['shop', { ...BARE, isReleased: true }]]);
-    assert.doesNotMatch((await planOf(t, files, { existing })).chosen, /Ask for/);
   });
 
   it('point to the server that serves the pages itself', async (t) => {
@@ -154,7 +148,7 @@ describe('The public values of pages', () => {
 
   it('also reach a running server with the rest of .env', async (t) => {
     const files = { Dockerfile: 'FROM node\nARG DEIS_PUBLIC_VALUES', '.env': 'PUBLIC_NAME=shop' };
-    assert.deepEqual((await planOf(t, files, WITH_ENV)).values, { PUBLIC_NAME: 'shop' });
+    assert.deepEqual(await withEnv(await planOf(t, files)), { PUBLIC_NAME: 'shop' });
   });
 });
 
@@ -190,6 +184,6 @@ it('The message that a helper has for a required value is not its default', asyn
   const code = "const required = (name) => process.env[name];\nrequired('MAIL_API_KEY', 'Ask your provider')";
   assert.match(
     (await planOf(t, { 'config.js': code })).chosen,
-    /Ask for MAIL_API_KEY, because the project has no usable value/,
+    /"MAIL_API_KEY": \{ "ask": true \}.*The project has no usable value/,
   );
 });

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { it, type TestContext } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { folderOf, planIn, type Files } from './plans';
 
 const words = (text: string): string[] => text.split(/\s+/);
@@ -15,8 +14,8 @@ const project = (tool: string, build: string): Files => ({
 const VITE = project('vite', 'vite build');
 
 async function dockerfileIn(folder: string): Promise<string> {
-  const { plan, refusals } = await planIn(folder);
-  return chosenLines(plan, 'dockerfile')[0]?.drafts[0]?.dockerfile ?? assert.fail(refusals);
+  const { dockerfile, refusals } = await planIn(folder);
+  return dockerfile || assert.fail(refusals);
 }
 
 /** Which of the built files browsers may keep. */

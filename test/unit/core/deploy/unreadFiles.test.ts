@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { compose, Dockerfile, draftPlanOf, FLASK, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
+import { compose, Dockerfile, draftPlanOf, FLASK, folderOf, planIn, planOf, type Files } from './plans';
 
 const many = (count: number, name: (index: number) => string): Files =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [name(index), '']));
@@ -45,6 +45,6 @@ describe('A value in Windows-1252', () => {
         ...compose('web: { build: ., env_file: web.env }'),
       });
       await writeFile(path.join(folder, file), '# Menü\nCITY=Paris\nSHOP=Café\n', 'latin1');
-      assert.match((await planIn(folder, WITH_ENV)).leftOut, /characters of SHOP, .*Save the file as UTF-8/);
+      assert.match((await planIn(folder)).leftOut, /characters of SHOP, .*Save the file as UTF-8/);
     });
 });

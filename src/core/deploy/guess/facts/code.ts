@@ -16,8 +16,6 @@ export interface Code {
   /** Source code has lost its comments, but each line keeps its number. */
   readonly texts: ReadonlyMap<string, string>;
   readonly packages: readonly Package[];
-  /** Those of the lists that the Dockerfile does not install. */
-  readonly notInstalled?: readonly Package[];
   /** Of the package.json at the top. */
   readonly scripts: Readonly<Record<string, string>>;
   readonly unread: readonly Unread[];

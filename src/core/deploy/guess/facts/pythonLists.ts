@@ -134,9 +134,5 @@ export function withPackagesOf(list: PackageList | undefined, code: Code): Code 
   if (list === undefined || isOpenEnded(list)) return code;
   const own = [...list.texts].flatMap(([file, text]) => listPackages(file, code.texts.get(file) ?? text));
   const isInstalled = ({ name, source }: Package): boolean => !PYTHON_LIST.test(source) || isListed(list, name);
-  return {
-    ...code,
-    packages: [...own, ...code.packages.filter(isInstalled)],
-    notInstalled: code.packages.filter((each) => !isInstalled(each)),
-  };
+  return { ...code, packages: [...own, ...code.packages.filter(isInstalled)] };
 }

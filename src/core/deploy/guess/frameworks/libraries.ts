@@ -12,6 +12,8 @@ export const QUEUES = `bullmq bull bee-queue connect-redis @socket.io/redis-adap
 export const REDIS = `ioredis redis valkey redis/go-redis go-redis/redis gomodule/redigo redix stackexchange.redis spring-boot-starter-data-redis`;
 /** Servers that keep a visitor's session in one process, and reach it with several requests. */
 export const STICKY = `socket.io engine.io sockjs primus @nestjs/platform-socket.io @feathersjs/socketio fastify-socket.io sails-hook-sockets python-socketio flask-socketio fastapi-socketio python-engineio sockjs-tornado streamlit gradio nicegui chainlit shiny googollee/go-socket.io zishang520/socket.io igm/sockjs-go socketioxide netty-socketio com.vaadin microsoft.aspnetcore.signalr`;
+/** Timers that run in every process of an app. Queues that lock their jobs in a store, such as agenda and pg-boss, are not among them. */
+export const SCHEDULERS = `node-cron cron croner cronosjs node-schedule node-schedule-tz toad-scheduler bree @nestjs/schedule @fastify/schedule fastify-cron @elysiajs/cron nuxt-cron nuxt-scheduler adonisjs-scheduler apscheduler flask-apscheduler django-apscheduler schedule aioschedule aiocron rocketry fastapi-scheduler fastapi-crons fastapi-utilities robfig/cron go-co-op/gocron jasonlvhit/gocron reugn/go-quartz rufus-scheduler quantum tokio-cron-scheduler clokwerk coravel`;
 const UPLOADS = 'multer express-fileupload formidable @fastify/multipart koa-body flask-uploads flask-reuploaded';
 /** With one of these, the uploads may go to a bucket, but many apps use one only if it is configured. */
 const BUCKETS = `multer-s3 @aws-sdk/client-s3 @strapi/provider-upload-aws-s3 @payloadcms/storage-s3 cloudinary django-storages league/flysystem-aws-s3-v3`;

@@ -60,3 +60,9 @@ export async function writeFallback(
   await writeFile(file, fallback.dockerfile);
   return fallback.reason;
 }
+
+/** `file` is the path under which the user knows it. */
+export function describeWriting(file: string, { draft: { kind, packages, warnings } }: WrittenDraft): string {
+  const list = packages?.list ? `, from the packages in ${packages.list}` : '';
+  return [`Write ${file} for ${kind}${list}`, ...warnings].join('. ');
+}

@@ -13,19 +13,12 @@ import {
   type Addressed,
 } from '../../../file/references';
 import type { AppKeys } from '../../../file/schema';
-import type { Plan } from '../plan';
-import {
-  ASK,
-  generated,
-  hasOnlyReferences,
-  replaceAddress,
-  valuesInClone,
-  withReferences,
-  type DeclaredValue,
-} from './values';
+import { commandsOf, hasOnlyReferences } from '../asCloned';
 import { variableOf } from '../../../../model/databaseNames';
 import { joinNames } from '../../../../model/format';
 import { REDIS_VARIABLE } from '../../../../model/redis';
+
+type DeclaredValue = NonNullable<AppKeys['env']>[string];
 
 export interface RunningPart extends Addressed {
   readonly live: LiveApp;
@@ -34,8 +27,8 @@ export interface RunningPart extends Addressed {
   /** The Procfile's commands run in place of those in the settings. */
   readonly procfileTypes: readonly string[];
   readonly stopSeconds: Readonly<Record<string, number>>;
-  /** The values that a plan of the folder makes up itself. */
-  readonly constants: ReadonlyMap<string, unknown>;
+  /** What the project's committed files say of it. */
+  readonly guess: DraftedApp | undefined;
   /** What the plan of a fresh clone has for its tables. */
   readonly init: AppKeys['init'];
 }
@@ -43,38 +36,43 @@ export interface RunningPart extends Addressed {
 /** A URL comes before the host name that it contains. */
 const LONGEST_FIRST = APP_FIELDS.toSorted((a, b) => Number(/host/i.test(a)) - Number(/host/i.test(b)));
 
-function valueOf(
-  { name: app, live, constants }: RunningPart,
-  name: string,
-  all: readonly RunningPart[],
-  ofClone: Plan | undefined,
-): DeclaredValue {
+/** Replaces whole addresses and host names only. */
+const replaceAddress = (text: string, address: string, reference: string): string =>
+  text
+    .split(address)
+    .reduce(
+      (before, after) => before + (/[\w.-]$/.test(before) || /^[\w-]|^\.\w/.test(after) ? address : reference) + after,
+    );
+
+const keysIn = (guess: DraftedApp | undefined): AppKeys[] => (guess === undefined ? [] : [guess.set, guess.offered]);
+
+/** No name has to be judged secret, because only what is known to be harmless is written. */
+function valueOf({ live, guess }: RunningPart, name: string, all: readonly RunningPart[]): DeclaredValue {
   const value = live.config[name] ?? '';
-  const keys = new Map(all.map((each) => [each.name, each.key]));
-  const known = ofClone === undefined ? [] : valuesInClone(ofClone, app, name);
+  const known = keysIn(guess).flatMap(({ env }) => env?.[name] ?? []);
   // These come first, because the value alone does not tell `host` from `localHost` in a cluster on this computer.
   const written = [
     ...fieldsOfKind(live.record?.fields, 'value').flatMap((each) => (each[0] === name ? each[1] : [])),
-    ...known.flatMap((each) => (typeof each === 'string' ? withReferences(each, keys) : [])),
+    ...known.filter((each) => typeof each === 'string'),
   ].find((each) => fillIn(each, all) === value);
   if (written !== undefined) return written;
-  if (choosesProduction(name, value) || constants.get(name) === value) return value;
+  if (choosesProduction(name, value)) return value;
   let text = escapeReferences(value);
   for (const field of LONGEST_FIRST)
     for (const each of all) text = replaceAddress(text, fieldsOfAddress(each)[field], referenceTo(each.key, field));
   if (hasOnlyReferences(text)) return text;
-  const secret = known.find((each) => typeof each !== 'string');
-  if (secret !== undefined) return generated(secret);
+  const secret = known.find((each) => typeof each !== 'string' && each.generate !== undefined);
+  if (secret !== undefined) return secret;
   return fieldsOfKind(live.record?.fields, 'secret').some((each) => each[0] === name && each[1] === 'generate')
     ? { generate: true }
-    : ASK;
+    : { ask: true };
 }
 
-function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan | undefined): DraftedApp {
-  const { key, name, live, build, stopSeconds, init } = part;
+function draftApp(part: RunningPart, all: readonly RunningPart[]): DraftedApp {
+  const { key, name, live, build, stopSeconds, init, guess } = part;
   const { settings, scale, databases } = live;
   const recorded = new Map(fieldsOfKind(live.record?.fields, 'command'));
-  const inClone = ofClone?.lines.flatMap((line) => ('command' in line ? line.command : [])) ?? [];
+  const inClone = keysIn(guess).flatMap(commandsOf);
   const running = settings.commands
     .map(splitCommand)
     .filter(([type]) => recorded.has(type) || !part.procfileTypes.includes(type));
@@ -94,8 +92,8 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
   const further = databases.filter((each) => each !== '');
   const hasVector =
     fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
-    ofClone?.lines.some((line) => line.kind === 'database' && line.app === name && line.hasVector) === true;
-  const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)] as const);
+    keysIn(guess).some(({ database }) => typeof database === 'object' && database.vector === true);
+  const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all)] as const);
   // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
   const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
   const { healthCheck } = settings;
@@ -125,6 +123,4 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
   return { key, set, offered: {}, reasons: new Map(), ...(unwritten.length > 0 && { warning }) };
 }
 
-/** `ofClone` tells which values the project's own files have. */
-export const draftFromRunning = (apps: readonly RunningPart[], ofClone: Plan | undefined): DraftedApp[] =>
-  apps.map((app) => draftApp(app, apps, ofClone));
+export const draftFromRunning = (apps: readonly RunningPart[]): DraftedApp[] => apps.map((app) => draftApp(app, apps));

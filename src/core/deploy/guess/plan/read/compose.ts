@@ -32,7 +32,7 @@ const findExampleFile = (names: readonly string[]): string | undefined => names.
 async function openReader(readFile: Loader['read'], names: readonly string[]): Promise<Reader> {
   const texts = new Map<string, string | undefined>();
   const read: Loader['read'] = async (file) => {
-    if (!texts.has(file)) texts.set(file, (await readFile(file))?.replace(/^\uFEFF/, ''));
+    if (!texts.has(file)) texts.set(file, await readFile(file));
     if (texts.size > MAX_FILES) throw invalidInput(`The Compose file names more than ${MAX_FILES} files.`);
     return texts.get(file);
   };

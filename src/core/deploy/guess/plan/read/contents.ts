@@ -74,7 +74,7 @@ export async function readContents(
   async function read<T>(file: string | undefined, parse: (file: string, text: string) => T): Promise<T | undefined> {
     if (file === undefined || !code.files.includes(file)) return undefined;
     try {
-      return parse(file, ((await folders.readText(folder, file)) ?? '').replace(/^\uFEFF/, ''));
+      return parse(file, (await folders.readText(folder, file)) ?? '');
     } catch (error) {
       if (!ClusterError.is(error)) throw error;
       skipped.push({ kind: 'unreadableFile', source: file, problem: error.message });

@@ -1,0 +1,39 @@
+/** What a program or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
+import { describeFileForProgram } from '../../file/forProgram';
+import type { FileProposal } from '../../file/proposal';
+import { warningsOfDraft } from '../programQuestions';
+import type { FolderRequest } from '../shared/deployment';
+import { findSource } from '../shared/findSource';
+import type { Flow } from '../shared/flow';
+import { compareDraft, readDraft } from './readDraft';
+
+const NO_CHANGES: Omit<FileProposal, 'app'> = {
+  isReleased: false,
+  changes: [],
+  secrets: [],
+  ownValues: [],
+  stores: [],
+  notices: [],
+};
+
+/** It has the form of the answer for a file, but names none. */
+export async function describeDraftForProgram(flow: Flow, request: FolderRequest & { readonly app: string }) {
+  const { app, subfolders } = request;
+  const drafted = await readDraft(flow, await findSource(flow, request, app), { subfolders });
+  const proposed = await compareDraft(flow, request, app, drafted);
+  const { proposal = { app, ...NO_CHANGES }, compared, draft } = proposed;
+  const apps = compared?.apps.map(({ declared }) => declared.name) ?? [app];
+  const ofFile = describeFileForProgram(proposal, apps, [...warningsOfDraft(proposed), ...proposed.fromProcfile]);
+  const withoutSource = <T>(note: T) => ({ ...note, source: '' });
+  return {
+    app,
+    isReleased: ofFile.isReleased,
+    apps,
+    lines: ofFile.lines.map(withoutSource),
+    leftOut: [...draft.leftOut.map(({ text, source }) => ({ text, source })), ...ofFile.leftOut.map(withoutSource)],
+    refusals: [...proposed.refusals, ...ofFile.refusals.map(withoutSource)],
+    warnings: ofFile.warnings,
+    nodeMb: ofFile.nodeMb,
+    missing: ofFile.missing,
+  };
+}

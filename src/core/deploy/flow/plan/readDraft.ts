@@ -1,0 +1,161 @@
+/** Drafts the deis.jsonc of a folder, and compares that draft with the cluster. It changes nothing. */
+import { isDeployFailure } from '../../../model/deployFailure';
+import type { FolderSource } from '../../../ports/apps';
+import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
+import { isReadWith } from '../../env/ownRules';
+import type { OwnChoice } from '../../file/ownValues';
+import { refersToStore } from '../../file/references';
+import { withoutLine } from '../../file/appFile';
+import { parseAppFile } from '../../file/parse';
+import type { FileProposal } from '../../file/proposal';
+import { draftFolder, type Choices, type FolderDraft } from '../../guess/plan/draftFolder';
+import type { Sheet } from '../../guess/plan/sheet';
+import { readWarnings } from '../file/readWarnings';
+import { compareFile, type ComparedFile } from '../file/proposeFile';
+import type { FolderRequest, ProposedDraft } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+
+type Sheets = ReadonlyMap<string, Sheet>;
+
+export interface Drafted {
+  readonly source: FolderSource;
+  readonly choices: Choices;
+  readonly draft: FolderDraft;
+}
+
+export interface ComparedDraft extends ProposedDraft {
+  /** Undefined if the draft can't be deployed as it is. */
+  readonly compared: ComparedFile | undefined;
+  /** The rules' notes on each app, by its name. */
+  readonly sheets: Sheets;
+}
+
+/** @throws ClusterError invalidInput */
+export async function readDraft({ display, parts }: Flow, source: FolderSource, choices: Choices): Promise<Drafted> {
+  const draft = await display.step('Reading the folder', () =>
+    draftFolder(parts.deps.deployTools.folders, source.folder, { ...choices, dockerfile: source.dockerfile }),
+  );
+  return { source, choices, draft };
+}
+
+/** A text is the mistake that keeps the draft from being a valid file, such as too many apps. */
+async function compareText(
+  flow: Flow,
+  request: FolderRequest,
+  app: string,
+  { source: { folder }, draft }: Drafted,
+): Promise<ComparedFile | string> {
+  const { text, dockerfiles, usesCompose } = draft;
+  try {
+    const file = parseAppFile(text);
+    return await compareFile(flow, request, { app, folder, file, dockerfiles, isDraft: true, usesCompose });
+  } catch (error) {
+    if (isDeployFailure(error) && error.fileLine !== undefined) return withoutLine(error.message);
+    throw error;
+  }
+}
+
+/** What the owner has set on the apps before their first release, by key. The draft leaves that to them. */
+function readOwn({ apps }: ComparedFile): Map<string, Set<string>> {
+  return new Map(
+    apps.flatMap(({ declared, live: { config, settings } }) => {
+      const types = settings.commands.map((line) => splitCommand(line)[0]);
+      const ids = [
+        ...Object.entries(config).flatMap(([name, value]) => (refersToStore(value) ? [] : `env/${name}`)),
+        ...types.map((type) => (type === 'release' ? type : `processes/${type}`)),
+        ...(settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? [] : ['health']),
+      ];
+      return ids.length === 0 ? [] : [[declared.key, new Set(ids)] as const];
+    }),
+  );
+}
+
+/** Adds what Compose takes from other files than the usual ones, or under another name. */
+function withServiceValues({ ownValues, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
+  const isOffered = (app: string, name: string): boolean =>
+    ownValues.some(({ values }) => values.some((each) => each.app === app && each.name === name));
+  const more = [...sheets].flatMap(([app, sheet]) =>
+    sheet.serviceValues
+      .filter(({ name }) => !isOffered(app, name) && !sheet.isOwn(`env/${name}`))
+      .map((each) => {
+        const isAsked = secrets.some((secret) => secret.app === app && secret.name === each.name);
+        return { ...each, app, isAsked, withheld: undefined };
+      }),
+  );
+  if (ownValues.length === 0) return more.slice(0, 1).map(({ source }) => ({ file: source, values: more }));
+  return ownValues.map(({ file, values }) => ({
+    file,
+    values: [...values, ...more.filter(({ name, source }) => isReadWith(file, name, source))],
+  }));
+}
+
+/** Nobody is asked for a withheld value, and the question for any other says why. */
+function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
+  const isWithheld = (app: string, name: string): boolean => sheets.get(app)?.withheld.has(name) === true;
+  return {
+    ...proposal,
+    changes: proposal.changes.map((change) => {
+      const name = change.difference?.name ?? '';
+      return change.kind === 'secret' && isWithheld(change.app, name)
+        ? { ...change, text: `Set ${name}, which comes from a file that is not committed` }
+        : change;
+    }),
+    secrets: proposal.secrets
+      .filter(({ app, name }) => !isWithheld(app, name))
+      .map((each) => ({ ...each, cause: sheets.get(each.app)?.reasons.get(`env/${each.name}`) })),
+    ownValues: withServiceValues(proposal, sheets),
+  };
+}
+
+/** A program can't give a bucket, and without its shared folder an app would lose what its volume has kept. */
+const refuseLostVolumes = ({ changes }: FileProposal, sheets: Sheets) =>
+  changes.flatMap(({ app, kind, needsUser, difference }) => {
+    const source = sheets.get(app)?.volumeSource;
+    if (kind !== 'uploads' || needsUser !== true || source === undefined) return [];
+    const text = `The files in ${difference?.text ?? ''} would be lost at each deploy. Create ${app}, and run Add Shared Folder, which needs a bucket.`;
+    return { text, source };
+  });
+
+function refuseOpenChoice({ options }: FolderDraft) {
+  if (options === undefined) return [];
+  const ways = options.map((names) => JSON.stringify(names)).join(', ');
+  const text = `The folder can be deployed in these ways, and none was chosen. Pass one as "subfolders": ${ways}.`;
+  return [{ text, source: '' }];
+}
+
+export async function compareDraft(
+  flow: Flow,
+  request: FolderRequest,
+  app: string,
+  drafted: Drafted,
+): Promise<ComparedDraft> {
+  const { source, choices, draft } = drafted;
+  const refusals = [...refuseOpenChoice(draft), ...draft.refusals];
+  const warnings = [
+    ...draft.warnings,
+    ...draft.questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
+  ];
+  const common = { app, folder: source.folder, subfolders: choices.subfolders, draft, warnings };
+  const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
+  if (typeof compared !== 'object') {
+    if (compared !== undefined) refusals.push({ text: `The drafted file has a mistake. ${compared}`, source: '' });
+    return { ...common, refusals, proposal: undefined, fromProcfile: [], compared: undefined, sheets: new Map() };
+  }
+
+  const own = readOwn(compared);
+  if (own.size > 0 && choices.own === undefined)
+    return await compareDraft(flow, request, app, await readDraft(flow, source, { ...choices, own }));
+  const sheets = new Map(
+    compared.named.flatMap(({ name, key }) =>
+      draft.apps.flatMap((sheet) => (sheet.key === key ? [[name, sheet] as const] : [])),
+    ),
+  );
+  return {
+    ...common,
+    refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
+    proposal: withKnownValues(compared.proposal, sheets),
+    fromProcfile: await readWarnings(flow.parts.deps.deployTools.folders, compared),
+    compared,
+    sheets,
+  };
+}

@@ -86,6 +86,7 @@ describe('A SQL file outside "init"', () => {
     'db/seed.sql': 'INSERT INTO users VALUES (1);',
     'scripts/backfill.sql': 'UPDATE users SET id = id + 1;',
     'scripts/count.sql': "SELECT setval('users_id', (SELECT max(id) FROM users));",
+    'scripts/drop_queries.sql': 'DROP TABLE queries;',
     'scripts/text.sql': 'CREATE EXTENSION citext;',
   };
   const QUERIES = {

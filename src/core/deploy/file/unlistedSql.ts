@@ -37,10 +37,11 @@ function hasOnlyQueries({ name, kind, flaw, text }: SqlFile): boolean {
   if (kind === 'tables' || kind === 'changes' || kind === 'unread') return false;
   if (kind === 'unfit' && flaw === undefined) return true;
   const statements = listStatements(text);
+  const queries = statements.filter(({ bare }) => /^(?:select|with|insert|update|delete)\b/.test(bare));
   return (
-    /(?<![a-z])quer(?:y|ies)(?![a-z])/i.test(name) ||
     statements.every(onlyReads) ||
-    statements.some(({ bare }) => /^(?:select|with|insert|update|delete)\b/.test(bare) && NAMED_PARAMETER.test(bare))
+    (queries.length === statements.length && /(?:^|[/.])quer(?:y|ies)[/.]/i.test(name)) ||
+    queries.some(({ bare }) => NAMED_PARAMETER.test(bare))
   );
 }
 

@@ -44,7 +44,8 @@ export interface SqlFile {
 /** Of goose, sql-migrate, dbmate, node-pg-migrate and tern. */
 const DOWN_PART =
   /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
-const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|s?\/)|\.undo\.|(?:^|\/)U\d+__/i;
+const DOWN_FILE =
+  /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|(?:^|\/)(?:downs|rollbacks|reverts)\/|\.undo\.|(?:^|\/)U\d+__/i;
 /** The number of a step whose title ends with such a word, as that of `002_drill_down.sql` does. */
 const TITLED_STEP =
   /^(?:.*\/)?(v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;

@@ -5,7 +5,7 @@ import { readApp, readRelease, readState } from '../cluster/records';
 import { Labels, readDocker } from '../docker/api';
 import { LABEL } from '../docker/containers';
 import { withDatabase } from './databaseValues';
-import { hidingOf, type Hiding } from './readableValues';
+import { hidingOf } from './readableValues';
 import { sparePasswordOf } from './spareLogin';
 
 const Task = v.object({
@@ -13,7 +13,7 @@ const Task = v.object({
 });
 
 /** A stopped process keeps its log for as long as Swarm lists its task, even if its release has failed or is no longer stored. */
-export async function readEnvironments(name: string): Promise<Result<'environments'> & { hiding: Hiding }> {
+export async function readEnvironments(name: string): Promise<Result<'environments'>> {
   const [app, { cluster }] = await Promise.all([readApp(name), readState()]);
   const stored = app.releases.filter(({ tag }, index) => index === 0 || tag !== undefined);
   const contents = await Promise.all(

@@ -30,8 +30,8 @@ export interface FoundApp {
     readonly isKept?: boolean | undefined;
   }[];
   readonly redis?: { readonly memoryMb: number; readonly isCache: boolean } | undefined;
-  /** Whose kept databases or Redis it takes over: its own, or those of another destroyed app. Agents of version 3 don't say. */
-  readonly inherits?: 'nothing' | 'own' | 'foreign' | undefined;
+  /** Whose kept databases or Redis it takes over: its own, or those of another destroyed app. */
+  readonly inherits: 'nothing' | 'own' | 'foreign';
   /** The apps that share an address with it through Paths, and that the cluster lacks. */
   readonly partners?: readonly string[] | undefined;
   /** Why it is left as it is, and what to run. */

@@ -60,10 +60,7 @@ function findBase(instructions: readonly Instruction[], line: number): BuildStep
 export const showsLackOfMemory = (text: string): boolean =>
   /exit code: 137|heap out of memory|cannot allocate memory/i.test(text);
 
-/**
- * Released extensions insert the line after the words "The build failed", so the agent keeps these words and passes no `line`.
- * `nextStep` is the part of the message that quotes no output.
- */
+/** `nextStep` is the part of the message that quotes no output. */
 export function explainBuild(
   lines: readonly string[],
   instructions: readonly Instruction[],

@@ -109,20 +109,17 @@ export interface Hiding {
   readonly versions: readonly number[];
 }
 
-/** `given` are further values. An older agent does not tell which values are no secret. */
+/** `given` are further values. */
 export function hidingOf(known: Awaited<ReturnType<typeof readApps>>, given: readonly NamedValue[]): Hiding {
   const values = known
-    .flatMap(
-      ({ releases, others, hiding }): readonly NamedValue[] =>
-        hiding?.values ?? [...releases.flatMap((release) => Object.entries(release.values)), ...others],
-    )
+    .flatMap(({ hiding }): readonly NamedValue[] => hiding.values)
     .concat(given)
     // A command has broken the links in its error message.
     .flatMap(([name, value]): NamedValue[] => [
       [name, value],
       [name, breakLinks(value)],
     ]);
-  const publicNames = known.flatMap(({ hiding }) => hiding?.publicNames ?? []);
+  const publicNames = known.flatMap(({ hiding }) => hiding.publicNames);
   return {
     values,
     hide: (text) => hideValues(text, values, publicNames),

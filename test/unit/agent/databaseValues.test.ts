@@ -12,7 +12,7 @@ import {
   storeRelease,
   updateApp,
 } from '../../../src/agent/cluster/records';
-import { addFurtherDatabases, setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
+import { setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
 import { Redactor } from '../../../src/core/model/redact';
 import { VERSION, type AgentEvent } from '../../../src/protocol';
@@ -35,7 +35,7 @@ const LINKS = { database: { url }, furtherDatabases: [{ name: 'cache', url: cach
 const build = { ...BUILD, commands: { worker: 'work' } };
 
 /** Version 2 of `shop` has `config`, as an agent without references has stored it. */
-async function withShop(test: TestContext, config = {}, agentVersion = VERSION) {
+async function withShop(test: TestContext, config = {}) {
   const cluster = new FakeCluster(test);
   await cluster.release('shop', build);
   const id = newId();
@@ -45,7 +45,7 @@ async function withShop(test: TestContext, config = {}, agentVersion = VERSION) 
   });
   for (const node of cluster.nodes) {
     node.progress = { tags: [], routed: { hosts: [], ids: [] } };
-    node.report = { agentVersion };
+    node.report = { agentVersion: VERSION };
   }
   await cluster.start();
   await cluster.pass(5);
@@ -152,17 +152,6 @@ describe('A reference to a database', () => {
     assert.equal(env('A'), url.replace('postgres:', 'postgresql:'));
     await rollBackTo(2);
     assert.equal(env('DATABASE_URL'), url.replace('postgres:', 'postgresql:'));
-  });
-
-  it('waits for Update Nodes, as a further database does', async (test) => {
-    const { cluster, stream, set } = await withShop(test, { OLD: '${{database.host}}' }, 2);
-    await set({ A: 'plain' });
-    await assert.rejects(set({ A: '${{database.host}}' }), { code: 'oldAgents' });
-    const input = { app: 'shop', names: ['queue'], inherit: false, replace: false };
-    await assert.rejects(
-      cluster.run((agent) => addFurtherDatabases(agent, stream, input)),
-      { code: 'oldAgents' },
-    );
   });
 });
 

@@ -47,18 +47,17 @@ describe('The check that connects as the routers do', () => {
   const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
   const running = withRelease(NEW, 'a', '', data);
 
-  function connects(app: AppRecord, versions = [3, 3], sign = 'busybox nc'): boolean {
-    const members = versions.map((agentVersion) => ({ agentVersion }));
-    const agent = { view: { known: { members, state: { domains: [] } } }, peers: { lastReport: () => undefined } };
+  function connects(app: AppRecord, sign = 'busybox nc'): boolean {
+    const agent = { view: { known: { state: { domains: [] } } } };
     const [target = assert.fail()] = serviceTargets(withCurrentCheck(agent as unknown as Agent, running, app));
     return JSON.stringify(serviceSpec(target, data.config, data.build)).includes(sign);
   }
 
-  it('comes with a release or a restart, once all agents know it', () => {
+  it('comes with a release or a restart', () => {
     const next = withRelease(running, 'b', '', data);
     assert.deepEqual(
-      [connects(next), connects(withRestart(running, ['web'])), connects(next, [3, 2])],
-      [true, true, false],
+      [connects(next), connects(withRestart(running, ['web']))],
+      [true, true],
     );
   });
 
@@ -68,9 +67,9 @@ describe('The check that connects as the routers do', () => {
     assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), 'd019d03bc8bf5183');
   });
 
-  it('waits for the process only once all agents know that, and is otherwise that of agent 3 to the letter', () => {
+  it('waits for the process in a new release, and is otherwise that of agent 3 to the letter', () => {
     const next = withRelease(running, 'b', '', data);
-    assert.deepEqual([connects(next, [4, 4], 'timeout'), connects(next, [4, 3], 'timeout')], [true, false]);
+    assert.ok(connects(next, 'timeout'));
     const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, 'connects'));
     assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), '43d85e9ecd9fdfd9');
   });

@@ -166,7 +166,6 @@ describe('"Restored" means the chosen backup', () => {
   const newer = { ...BACKUP, id: 'bbbbbbbb', takenAt: 300 };
   const over = (app: AppRecord, backup = BACKUP, dumpedAt?: number) => find({ apps: [app] }, SHOP, backup, dumpedAt);
   const kept = (lifetime: string) => find({ databases: [{ kind: 'database', app: 'shop', password: '', lifetime }] });
-  const ofOldAgent = (app: FoundApp): FoundApp => ({ ...app, inherits: undefined, refusal: undefined });
   const LOADED = /^begin add load unpause start restored/;
   const RESUMED = /^unpause start restored/;
   const REFUSED = /^skipped.*nothing was loaded, and it stays paused.*Destroy App/;
@@ -176,8 +175,6 @@ describe('"Restored" means the chosen backup', () => {
     ['after a rehearsal', over(earlier('done'), newer), REFUSED],
     ['after a rehearsal of the same backup', over(earlier('done')), REFUSED],
     ['after a rehearsal by the last release', over(earlier('done', {}), newer), REFUSED],
-    ["with the last release's agent", ofOldAgent(over(earlier('done'))), /^skipped.*Update Nodes/],
-    ["with the last release's agent, in an empty cluster", ofOldAgent(find({})), LOADED],
     ['after a cancel before the rows of another backup', over(earlier('data'), newer), LOADED],
     ['after a cancel behind the rows of this backup', over(earlier('start')), RESUMED],
     ['after a cancel behind the rows of an older one', over(earlier('start'), newer), REFUSED],

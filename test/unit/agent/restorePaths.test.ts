@@ -19,11 +19,11 @@ const paths = [
 ];
 
 /** Takes a backup of an older app with a path to a new one, and destroys both. */
-async function loseSite(test: TestContext, agentVersion = VERSION) {
+async function loseSite(test: TestContext) {
   const cluster = new FakeCluster(test);
   for (const node of cluster.nodes) {
     node.progress = { tags: [], routed: { hosts: [], ids: [] } };
-    node.report = { agentVersion };
+    node.report = { agentVersion: VERSION };
   }
   await cluster.start();
   await cluster.pass(5);
@@ -87,11 +87,6 @@ describe('A site of two apps in a backup', () => {
     assert.deepEqual(find(own, 'api').notes, []);
     const apps = own.apps.map((app) => ({ ...app, createdAt: backup.takenAt + 1 }));
     assert.match(find({ ...own, apps }, 'api').notes.join(), /shop is another app/);
-  });
-
-  it('is not restored beside an older agent', async (test) => {
-    const { restore } = await loseSite(test, 7);
-    await assert.rejects(restore('shop'), /path's prefix.*Update Nodes/);
   });
 
   it('keeps the sticky sessions of each app as they were', async (test) => {

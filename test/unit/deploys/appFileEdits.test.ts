@@ -124,15 +124,6 @@ describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
     assert.equal(cluster.running('blog-api')?.code, 'other');
   });
 
-  it("can't put a private app in the place of the first one on nodes that keep no record", async (t) => {
-    const { cluster, computer } = await open(t, { ...CODE, ...fileOf(), 'server/code': 'api' });
-    cluster.version = 7;
-    await computer.deployAsProgram('shop');
-    computer.write({ 'deis.jsonc': JSON.stringify({ apps: { api: API, pages: PAGES } }) });
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /"api".*runs as shop-api/);
-    assert.equal(cluster.running('shop')?.code, '1');
-  });
-
   it('names the way back for an app that the kept plan has lost', async (t) => {
     const { cluster, computer } = await deployed(t);
     await cluster.onAgent(() => updateApp('shop', (record) => ({ ...record, plan: undefined })));

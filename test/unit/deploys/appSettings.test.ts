@@ -67,19 +67,9 @@ describe('The setting Paths', () => {
     assert.deepEqual(settings().paths, []);
   });
 
-  it('waits for Update Nodes if the asked agent is older', async (t) => {
-    const { cluster, set } = await open(t);
-    cluster.version = 6;
-    await assert.rejects(set({ paths }), { remedy: 'updateNodes' });
-  });
-
-  it('waits for it if another agent is older, whose report of the settings still matches', async (t) => {
+  it('stores no empty list of paths, and keeps the order in which routers report the settings', async (t) => {
     const { cluster, set, settings } = await open(t);
-    cluster.nodes.nodes[2].report = { agentVersion: 6 };
-    await cluster.nodes.pass(60);
-    await assert.rejects(set({ paths }), { remedy: 'updateNodes', message: /node-3/ });
     await set({ paths: [] });
-    // That agent reports the stored settings that it does not know after its own.
     assert.deepEqual(cluster.record('shop').settings, { stickyOnCookie: true });
     assert.match(routedSettings(settings()), /"refuseStalePushes":false,"stickyOnCookie":true}$/);
     assert.match(routedSettings({ ...settings(), prefersHttps: true }), /"stickyOnCookie":true,"prefersHttps":true}$/);

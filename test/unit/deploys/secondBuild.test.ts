@@ -24,13 +24,6 @@ describe('A build that lacks a compiler', () => {
     assert.equal(cluster.builds, 2);
   });
 
-  it('is repeated for a program on old agents too', async (t) => {
-    const { cluster, computer } = await open(t);
-    cluster.version = 5;
-
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
-  });
-
   it('is repeated only once, and not by the next deploy', async (t) => {
     const { cluster, computer } = await open(t, 'a compiler that no draft has');
 

@@ -51,7 +51,7 @@ export async function compareCommits(
   { commit: running, image }: KeptOrigin,
   signal: AbortSignal,
 ): Promise<ComparedCommits> {
-  // Deis V1 and old agents keep no commits.
+  // Deis V1 keeps no commits.
   if (image === undefined) return {};
   const history = await readHistory(tools, wanted.source, running?.id, signal);
   const found = running && findUndone(wanted, running, history);

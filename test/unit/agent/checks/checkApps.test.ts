@@ -19,7 +19,7 @@ const DATABASE: WrittenData = { kind: 'sqlite', path: '/app/shop.db', holdsCode:
 const UPLOADS: WrittenData = { kind: 'uploads', path: '/app/media', holdsCode: false };
 
 /** The app `shop` has one process on the second node. `seen` is what that node finds and what the process answers. */
-async function withShop(test: TestContext, agentVersion = VERSION) {
+async function withShop(test: TestContext) {
   const cluster = new FakeCluster(test);
   const seen = {
     data: [] as (WrittenData | { unchecked: string })[] | undefined,
@@ -43,9 +43,9 @@ async function withShop(test: TestContext, agentVersion = VERSION) {
   };
   const runs = (version: number): void => {
     const process = { id: 'a', app: 'shop', type: 'web', number: 1, version, state: 'up', port: 32_768 } as const;
-    cluster.nodes[1].report = { agentVersion, containers: [process] };
+    cluster.nodes[1].report = { agentVersion: VERSION, containers: [process] };
   };
-  for (const node of cluster.nodes) node.report = { agentVersion };
+  for (const node of cluster.nodes) node.report = { agentVersion: VERSION };
   await cluster.start((agent) => {
     const checks = new AppChecks(Object.assign(agent, { router: {} }));
     repeat('checks', 5 * SECOND, () => checks.run());
@@ -128,11 +128,8 @@ describe('The checks of running apps', () => {
     );
   });
 
-  it("An old agent can't tell, and an unknown app has no warnings", async (test) => {
-    const { cluster, seen, lookNow } = await withShop(test, 5);
-    seen.data = [DATABASE];
-    await cluster.pass(2);
-    assert.deepEqual(await lookNow(), ['node-2 has an old agent, which Update Nodes replaces']);
+  it('An unknown app has no warnings', async (test) => {
+    const { lookNow } = await withShop(test);
     assert.deepEqual(await lookNow('other'), []);
   });
 

@@ -95,9 +95,10 @@ describe('A request that a command sends with operator.ask', () => {
     });
   });
 
-  it('names its feature when the agent is too old', async () => {
+  it('offers the update when the agent is too old', async () => {
     await assert.rejects(openCluster(() => 'incompatible').ask('id', 'alerts', 'testAlerts', {}, context), {
-      message: 'Send Test Alert needs a newer agent on every node. Run Update Nodes.',
+      message: /needs a newer agent on .*Run Repair Cluster/,
+      remedy: 'updateAgents',
     });
   });
 

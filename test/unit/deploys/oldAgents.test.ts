@@ -1,0 +1,61 @@
+/** What a cluster does while some of its agents are older than the extension. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { findOlderAgents, requireFloor } from '../../../src/agent/cluster/versions';
+import { OLDEST_AGENT } from '../../../src/protocol';
+import { Computer, textOf } from './computer';
+import { MemoryCluster } from './memoryCluster';
+
+async function shop(t: TestContext) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n', code: 'one' });
+  await computer.deployAsProgram('shop');
+  await computer.setConfig('shop', { A: '1' });
+  computer.write({ code: 'two' });
+  async function setThirdAgent(agentVersion: number): Promise<void> {
+    cluster.nodes.nodes[2].report = { agentVersion };
+    await cluster.nodes.pass(20);
+  }
+  return { cluster, computer, setThirdAgent };
+}
+
+describe('An agent below the floor', () => {
+  for (const which of ['the asked one', 'another one'])
+    it(`stops changes and offers the update, but values can be read, if it is ${which}`, async (t) => {
+      const { cluster, computer, setThirdAgent } = await shop(t);
+      if (which === 'another one') await setThirdAgent(OLDEST_AGENT - 1);
+      else cluster.version = OLDEST_AGENT - 1;
+
+      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /newer agent on node-\d.*Repair Cluster/);
+      await assert.rejects(computer.setConfig('shop', { A: '2' }), { remedy: 'updateAgents' });
+      assert.equal((await computer.readConfig('shop'))['A'], '1');
+      assert.equal(cluster.running('shop')?.code, 'one');
+    });
+
+  it('stops a push', async (t) => {
+    const { cluster, computer, setThirdAgent } = await shop(t);
+    await setThirdAgent(OLDEST_AGENT - 1);
+    assert.match(textOf(await computer.push('shop')), /A push needs a newer agent on node-3/);
+    assert.equal(cluster.running('shop')?.code, 'one');
+  });
+
+  it('is not suspected on a node that is still joining, but on a silent one that is down', () => {
+    const members = ['ready', 'down'].map((state) => ({ hostname: state, address: state, state }));
+    const cluster = { view: { known: { members } }, peers: { lastReport: () => undefined } } as never;
+    assert.deepEqual(findOlderAgents(cluster, OLDEST_AGENT), ['down']);
+    assert.throws(() => requireFloor(cluster), /powered on, replaced or removed/);
+  });
+});
+
+describe('An agent at the floor', () => {
+  it('takes a deploy, and stops no push at another node', async (t) => {
+    const { cluster, computer, setThirdAgent } = await shop(t);
+    cluster.version = OLDEST_AGENT;
+    await setThirdAgent(OLDEST_AGENT);
+    await computer.deployAsProgram('shop');
+    assert.equal(cluster.running('shop')?.code, 'two');
+    computer.write({ code: 'three' });
+    await computer.push('shop');
+    assert.equal(cluster.running('shop')?.code, 'three');
+  });
+});

@@ -55,10 +55,7 @@ describe('The check that connects as the routers do', () => {
 
   it('comes with a release or a restart', () => {
     const next = withRelease(running, 'b', '', data);
-    assert.deepEqual(
-      [connects(next), connects(withRestart(running, ['web']))],
-      [true, true],
-    );
+    assert.deepEqual([connects(next), connects(withRestart(running, ['web']))], [true, true]);
   });
 
   it('leaves running processes the check of version 0.3.0, so that Swarm does not replace them', () => {

@@ -68,6 +68,8 @@ export const HTTPS_CALLS = {
       email: v.optional(Email),
       /** Without it, the call fails with `taken` if valid certificates of another authority would be lost. */
       replaceCertificates: v.optional(v.boolean()),
+      /** The first order makes the account. Nothing happens if HTTPS has ever been on. */
+      isSetup: v.optional(v.boolean()),
     }),
     result: v.object({}),
   },

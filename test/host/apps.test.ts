@@ -115,7 +115,8 @@ class FakeApps {
       () => Promise.resolve(true),
     );
     const log = { debug: () => undefined };
-    const services = { operator, log, context: { subscriptions: this.subscriptions } };
+    const workspaceState = { get: () => undefined, update: () => Promise.resolve() };
+    const services = { operator, log, context: { subscriptions: this.subscriptions, workspaceState } };
     return await appCommands[id]?.(services as unknown as Services, readCall(argument));
   }
 }

@@ -137,6 +137,18 @@ describe('Run Fault Drill', function () {
     await tabOpened(/Fault drill on deis-aaaaa/);
   });
 
+  it('Run Fault Drill asks again after a choice of three nodes', async () => {
+    boxes = answerBoxes('Run Fault Drill');
+    const choices = [['deis-1', 'deis-2', 'deis-3'], ['deis-3']];
+    const pick = (items: readonly unknown[], { canPickMany }: vscode.QuickPickOptions) =>
+      Promise.resolve(canPickMany === true ? choices.shift() : items[1]);
+    Object.assign(vscode.window, { showQuickPick: pick });
+
+    await runFaultDrill(services(), { ...onCluster });
+
+    assert.deepEqual(requests, [{ nodes: ['deis-3'], allowDegraded: false }]);
+  });
+
   describe('Save Report', () => {
     const { showSaveDialog } = vscode.window;
     let folder: string;

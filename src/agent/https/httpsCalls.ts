@@ -24,14 +24,15 @@ function refuseReplacing(state: State, directory: string): void {
 
 async function enableHttps(
   peers: Peers,
-  { directory, email, replaceCertificates }: Input<'enableHttps'>,
+  { directory, email, replaceCertificates, isSetup = false }: Input<'enableHttps'>,
   signal: AbortSignal,
 ): Promise<void> {
   const state = await readState();
+  if (isSetup && state.https !== undefined) return;
   if (replaceCertificates !== true) refuseReplacing(state, directory);
   // One key serves every authority, so the routers' answer to a challenge never changes.
   const key = state.https?.key ?? newAccountKey();
-  await register({ directory, key }, email, signal);
+  if (!isSetup) await register({ directory, key }, email, signal);
   const thumbprint = thumbprintOf(key);
   const time = Date.now();
   await storeAccount({ kind: 'https', directory, key, thumbprint, acceptedAt: time, onSince: time });

@@ -131,7 +131,7 @@ async function issue(uacme: Uacme, domain: string): Promise<void> {
   const words = ['--type', 'EC', '--hook', ACME_HOOK.path, 'issue', domain];
   for (let run = 1; run <= ISSUE_RUNS; run++) {
     const output = await uacme(words, UNKNOWN_CHALLENGE, ...(run === 1 ? [NO_ACCOUNT] : []));
-    // Test authorities forget their accounts.
+    // The setup makes no account, and test authorities forget theirs.
     if (NO_ACCOUNT.test(output)) await uacme(['--yes', 'new'], HAS_ACCOUNT);
     else if (!UNKNOWN_CHALLENGE.test(output)) return;
   }

@@ -45,6 +45,8 @@ export interface ClusterSpec {
   readonly installPlatform: boolean;
   /** Open the ports 80, 443 and 2222 to the Internet once the platform runs and has an administrator. */
   readonly openPorts: boolean;
+  /** The ACME directory of the authority whose terms the user has accepted. Absent: the setup leaves HTTPS off. */
+  readonly httpsDirectory?: string;
   /** The setup ends when etcd and fleet run, and the user takes the guide's other steps. Removed after the last of them. */
   readonly stepByStep?: boolean;
 }

@@ -16,6 +16,12 @@ export interface Certificate {
 
 export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 
+/** For sentences such as "Accept the terms of …". */
+export function authorityTitle(directory: string): string {
+  const host = URL.canParse(directory) ? new URL(directory).host : directory;
+  return host === LETS_ENCRYPT_HOST ? "Let's Encrypt" : host;
+}
+
 /** Whether this ACME directory is a service for trials, whose certificates no browser trusts. */
 export const isStaging = (directory: string): boolean => /^https:\/\/acme-staging\b/i.test(directory);
 

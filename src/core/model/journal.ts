@@ -28,6 +28,7 @@ const spec = v.pipe(
     release: v.optional(v.string(), '1.13.4'),
     installPlatform: v.boolean(),
     openPorts: v.boolean(),
+    httpsDirectory: v.exactOptional(v.string()),
     stepByStep: v.exactOptional(v.boolean()),
   }),
   v.transform(({ domain, dnsZone, ...rest }): ClusterSpec => ({

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
-import { isStaging, LETS_ENCRYPT_HOST, SHARED_QUOTA } from '../../core/model/https';
+import { authorityTitle, isStaging, SHARED_QUOTA } from '../../core/model/https';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { isOnComputer } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -85,8 +85,7 @@ async function askForConsent(
   directory: string,
   termsUrl: string | undefined,
 ): Promise<Authority | undefined> {
-  const { host } = new URL(directory);
-  const title = host === LETS_ENCRYPT_HOST ? "Let's Encrypt" : host;
+  const title = authorityTitle(directory);
   const withEmail = (text: string): Authority => ({ directory, email: text.trim() === '' ? undefined : text.trim() });
   const email = await showInputBox({
     title: `Enable HTTPS on ${cluster.name}`,

@@ -7,14 +7,20 @@ import type { Command, Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { isResumable } from '../needs';
 import { askForSpec, type Answers, type Start } from './askForSpec';
+import { canHaveHttps, findMissingHttps, TERMS_NOT_ACCEPTED } from './newHttps';
 import { readSpec } from './readSpec';
 import { review } from './review';
 import { runSetup, type Setup } from './runSetup';
 
 export const createCluster: Command = async (services, call) => {
   if (call.by === 'user') return await createForUser(services);
-  const spec = await readSpec(call.args, await services.operator.get());
-  return await create(services, { spec }, { isInteractive: false });
+  const core = await services.operator.get();
+  const spec = await readSpec(call.args, core);
+  const cluster = await create(services, { spec }, { isInteractive: false });
+  if (cluster === undefined || !canHaveHttps(spec)) return cluster;
+  const warning =
+    spec.httpsDirectory === undefined ? TERMS_NOT_ACCEPTED : await findMissingHttps(core, spec, cluster.id);
+  return warning === undefined ? cluster : { ...cluster, warning };
 };
 
 /**
@@ -32,7 +38,11 @@ export async function createForUser(
   if (spec === 'swarm') {
     return await createForUser(services, { ...options, place: { provider: answers.spec.provider, platform: spec } });
   }
-  return spec && (await create(services, { ...answers, spec }, { ...options, isInteractive: true }));
+  if (spec === undefined) return undefined;
+  const cluster = await create(services, { ...answers, spec }, { ...options, isInteractive: true });
+  const warning = cluster && (await findMissingHttps(operator, spec, cluster.id));
+  if (warning !== undefined) void showWarning(warning, 'OK');
+  return cluster;
 }
 
 async function create(

@@ -9,6 +9,7 @@ import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
 import { LOGIN_ARGUMENTS, logInForProgram, readServers, type GivenServers } from '../servers/readServers';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames, toImageRef } from './defaults';
+import { canHaveHttps, withHttps } from './newHttps';
 import { platformsOf, type Hosting } from './places';
 
 const ONLY_SERVERS = ['servers', ...LOGIN_ARGUMENTS];
@@ -29,6 +30,7 @@ const ARGUMENTS = [
   'release',
   'installPlatform',
   'openPorts',
+  'acceptTerms',
   ...ONLY_SERVERS,
   'confirmed',
 ];
@@ -49,7 +51,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
     throw invalidInput(`"instances" is ${instances}, but there are ${count} servers. Leave it out.`);
   }
   const fallback = defaultSpec(instances, place);
-  const draft: ClusterSpec = {
+  const plain: ClusterSpec = {
     ...place,
     prefix: args.string('prefix', fallback.prefix),
     instances,
@@ -66,6 +68,12 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
     bootstrap: 'static',
     ...preferences,
   };
+  const acceptsTerms = args.boolean('acceptTerms', false);
+  if (acceptsTerms && !canHaveHttps(plain))
+    throw invalidInput(
+      'Only a Docker Swarm cluster with ports open to the Internet orders certificates. Leave "acceptTerms" out.',
+    );
+  const draft = acceptsTerms ? withHttps(plain) : plain;
   // Report invalid arguments before calling the provider's API.
   const errors = operator.clusters.checkSpec(draft).filter((obstacle) => !obstacle.isWarning);
   if (errors.length > 0) {

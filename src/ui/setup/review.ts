@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import type { ClusterSpec } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { Remedy } from '../../core/model/errors';
+import { authorityTitle } from '../../core/model/https';
 import type { Obstacle } from '../../core/model/obstacles';
 import type { PlanPreview } from '../../core/model/requests';
 import { isBilled, isPublic, isSimulated, isOnServers, reachedFrom, machineWord } from '../../core/model/providers';
@@ -11,6 +12,7 @@ import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { count } from '../words';
+import { canHaveHttps, withHttps } from './newHttps';
 
 const PLAN = 'Show Plan';
 const SWARM = 'Use Docker Swarm';
@@ -19,8 +21,9 @@ const SWARM = 'Use Docker Swarm';
 export async function review(
   operator: Operator,
   documents: PlanDocuments,
-  spec: ClusterSpec,
+  asked: ClusterSpec,
 ): Promise<ClusterSpec | 'swarm' | undefined> {
+  const spec = canHaveHttps(asked) ? withHttps(asked) : asked;
   const preview = await withProgress('Checking the requirements', (context) =>
     operator.clusters.preview(spec, context),
   );
@@ -31,7 +34,8 @@ export async function review(
     return chosen === SWARM ? 'swarm' : undefined;
   }
   const answer = await documents.showWhile(`Plan for ${spec.prefix}`, preview.markdown, () => confirm(spec, preview));
-  return answer === undefined ? undefined : { ...spec, openPorts: answer === 'open' };
+  if (answer === undefined) return undefined;
+  return answer === 'open' ? { ...spec, openPorts: true } : { ...asked, openPorts: answer === 'withoutHttps' };
 }
 
 /**
@@ -54,7 +58,7 @@ async function showObstacles(
   return chosen;
 }
 
-type Answer = 'open' | 'closed';
+type Answer = 'open' | 'withoutHttps' | 'closed';
 
 type Item = vscode.QuickPickItem & { readonly answer?: Answer; readonly isWarning?: true };
 
@@ -79,14 +83,24 @@ async function confirm(spec: ClusterSpec, preview: PlanPreview): Promise<Answer 
   return chosen?.isWarning === true ? await confirm(spec, preview) : chosen?.answer;
 }
 
+const WITHOUT_HTTPS: Item = {
+  label: '$(unlock) Create Cluster without HTTPS',
+  detail: "Visitors' passwords and cookies are not encrypted until you run Enable HTTPS.",
+  answer: 'withoutHttps',
+};
+
 function createItems(spec: ClusterSpec, { ports }: PlanPreview): Item[] {
+  const { httpsDirectory } = spec;
+  const terms = httpsDirectory && `Turns on HTTPS, and accepts the terms of ${authorityTitle(httpsDirectory)}.`;
+  const withoutHttps = terms === undefined ? [] : [WITHOUT_HTTPS];
   if (ports === undefined) {
-    return [{ label: '$(check) Create Cluster', answer: spec.installPlatform ? 'open' : 'closed' }];
+    const answer = spec.installPlatform ? 'open' : 'closed';
+    return [{ label: '$(check) Create Cluster', ...(terms && { detail: terms }), answer }, ...withoutHttps];
   }
   const open: Item = {
     label: '$(check) Create Cluster',
     description: `opens ${ports.list} to ${reachedFrom(spec)}`,
-    detail: ports.purpose,
+    detail: terms === undefined ? ports.purpose : `${terms} ${ports.purpose}`,
     answer: 'open',
   };
   const closed: Item = {
@@ -95,5 +109,5 @@ function createItems(spec: ClusterSpec, { ports }: PlanPreview): Item[] {
     detail: 'Run Open Router Ports when you want to use apps in a browser.',
     answer: 'closed',
   };
-  return [open, closed];
+  return [open, ...withoutHttps, closed];
 }

@@ -12,15 +12,25 @@ import { runSteps } from '../rig/steps.mjs';
 import { context } from '../rig/window';
 import { testFrameworks } from './frameworks';
 import { testProxies } from './proxies';
-import { app, ELSEWHERE, NAME, REFUSED, SHARED, soon, startSite, type Site } from './site';
+import { app, domain, ELSEWHERE, NAME, REFUSED, SHARED, soon, startSite, type Site } from './site';
 
 const { signal } = context;
 
-async function testTerms({ cluster, pebble, directory, node, ask, stateOf }: Site): Promise<void> {
-  const { apps } = cluster.operator;
+async function testSetup({ cluster, directory, issued }: Site): Promise<void> {
+  const { apps, plans } = cluster.operator;
   assert.match((await apps.https.readTerms(cluster.id, directory, signal)) ?? '', /^data:text\/plain,/);
-  assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
-  assert.doesNotMatch(pebble.log(), /accounts in memory/);
+  await issued(NAME);
+
+  // A deploy asks for the addresses right after it has created the apps.
+  const named = ['quick', 'unnamed'].map((name) => ({ key: name, name }));
+  addName(`quick.${domain}`, (await cluster.look()).nodes[0]?.publicAddress ?? assert.fail());
+  for (const { name } of named) await apps.create(cluster.id, name, context);
+  const urls = (await plans.addressesOf(cluster.id, named, context)).map(({ url }) => url);
+  assert.deepEqual(urls, [`https://quick.${domain}`, `http://unnamed.${domain}`]);
+
+  await apps.setConfig(cluster.id, 'quick', { API: `http://${NAME}/a`, OTHER: `http://${REFUSED}` }, context);
+  assert.deepEqual(await apps.https.findPlainValues(cluster.id, 'quick', signal), { API: `https://${NAME}/a` });
+  for (const { name } of named) await apps.destroy(cluster.id, name, context);
 }
 
 async function testRouters({ cluster, nodes, node, ask, askSecurely, stateOf }: Site): Promise<void> {
@@ -112,6 +122,8 @@ async function testOtherAuthority(t: TestContext, { cluster, pebble, directory, 
   const refusal = { code: 'replacesCertificates', message: /valid certificates? of .*secure\.apps\.test/ };
   await assert.rejects(apps.https.enable(cluster.id, other, signal), refusal);
   await apps.https.disable(cluster.id, signal);
+  // The setup has turned HTTPS on, but must not do that again.
+  await cluster.operator.clusters.resume(cluster.id, context);
   await assert.rejects(apps.https.enable(cluster.id, other, signal), refusal);
   await apps.https.enable(cluster.id, { directory }, signal);
   assert.equal(ordered.length, 0);
@@ -125,6 +137,8 @@ async function testDisable({ cluster, staying, node, ask, askSecurely, stateOf, 
   const { apps } = cluster.operator;
   await issued(NAME);
   await apps.https.disable(cluster.id, signal);
+  // The setup has turned HTTPS on, but must not do that again.
+  await cluster.operator.clusters.resume(cluster.id, context);
   assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
   await assert.rejects(askSecurely(node));
   await apps.destroy(cluster.id, app, context);
@@ -144,7 +158,10 @@ it('HTTPS', { concurrency: true, timeout: 900_000 }, async (story) => {
   });
 
   await runSteps(story, {
-    terms: { title: 'nothing is ordered before the terms are accepted', run: () => testTerms(site) },
+    setup: {
+      title: 'a new cluster orders certificates, and values get https:// only with one',
+      run: () => testSetup(site),
+    },
     certificates: withHttps('names get their certificates', (t) =>
       Promise.all([
         t.test('every router serves the certificate, and HTTP redirects', () => testRouters(site)),

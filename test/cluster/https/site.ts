@@ -42,7 +42,7 @@ interface Router {
 
 export const soon = <T>(check: () => Promise<T>): Promise<T> => eventually(check, 120_000, 1_500);
 
-async function createDroplets(t: TestContext) {
+async function createDroplets(t: TestContext, httpsDirectory: string) {
   const rig = await startDigitalOcean();
   await secretsOf('https').store(tokenSecret('digitalocean'), rig.token);
   const operator = await openOperator('https', rig.apiUrl);
@@ -54,21 +54,21 @@ async function createDroplets(t: TestContext) {
     await rig.close();
   });
   const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb', instances: 3 } as const;
-  const { id } = await operator.clusters.create(swarmSpec('https', { ...place, domain }), context);
+  const { id } = await operator.clusters.create(swarmSpec('https', { ...place, domain, httpsDirectory }), context);
   return { cloud: rig.cloud, cluster: openCluster(operator, id) };
 }
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
 export async function startSite(t: TestContext) {
-  const { cloud, cluster } = await createDroplets(t);
-  const { id } = cluster;
-  const { apps } = cluster.operator;
   const pebble = await startPebble(LIFE_SECONDS, [REFUSED, SHARED]);
   t.after(() => pebble.close());
   /** Its first orders begin with a challenge that has no token. */
   const unlucky = { name: 'unlucky.test', orders: 5 };
   const directory = await startAuthorityFront(t, pebble, (name) => name === unlucky.name && unlucky.orders-- > 0);
+  const { cloud, cluster } = await createDroplets(t, directory);
+  const { id } = cluster;
+  const { apps } = cluster.operator;
 
   await deploy(cluster, app, folderOf({ Dockerfile, server: SERVER }));
   const nodes = (await cluster.look()).nodes.map((each) => ({ ...each, address: each.publicAddress ?? assert.fail() }));

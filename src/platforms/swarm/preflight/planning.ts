@@ -1,8 +1,11 @@
 import type { Image, Size } from '../../../core/model/cloud';
 import type { ClusterSpec } from '../../../core/model/cluster';
-import { obstacle, type Obstacle } from '../../../core/model/obstacles';
+import { isStaging } from '../../../core/model/https';
+import { obstacle, warning, type Obstacle } from '../../../core/model/obstacles';
 import { isSimulated, hasAccount } from '../../../core/model/providers';
 import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
+import { plain } from '../../../core/preflight/planDocument';
+import { directoryProblem, isLetsEncrypt } from '../../../protocol/https';
 import { swapSizeMbFor } from '../setup/userData';
 import { SERVER_SOFTWARE } from '../setup/serverSoftware';
 
@@ -24,12 +27,30 @@ export const swarmPlanning: Planning = {
   checkValues: (spec) =>
     isSimulated(spec)
       ? [obstacle('The practice cloud does not simulate Docker Swarm. Choose another provider, such as local.')]
-      : [],
+      : checkAuthority(spec),
   checkSize,
   checkImage,
   onServers: SERVER_SOFTWARE,
   describe,
 };
+
+function checkAuthority({ httpsDirectory }: ClusterSpec): Obstacle[] {
+  if (httpsDirectory === undefined) return [];
+  const advice = 'Check the setting deis.https.directoryUrl.';
+  const problem = directoryProblem(httpsDirectory);
+  if (problem !== undefined) return [obstacle(`${problem} ${advice}`)];
+  return isStaging(httpsDirectory) ? [warning(`Browsers reject the certificates of a staging service. ${advice}`)] : [];
+}
+
+function describeHttps({ httpsDirectory: directory }: ClusterSpec): string[] {
+  if (directory === undefined || directoryProblem(directory) !== undefined) return [];
+  const terms = isLetsEncrypt(directory)
+    ? "the [Subscriber Agreement of Let's Encrypt](https://letsencrypt.org/repository/)"
+    : `the terms of the certificate authority at ${plain(directory)}`;
+  return [
+    `Apps get HTTPS, and their names appear in public certificate logs. **Create Cluster accepts ${terms}.** To decline, choose Create Cluster without HTTPS.`,
+  ];
+}
 
 function checkSize({ diskGb }: Size, { swapSizeMb }: ClusterSpec): Obstacle[] {
   const maxSwapMb = (diskGb - RESERVED_DISK_GB) * 1024;
@@ -60,6 +81,7 @@ function describe(spec: ClusterSpec): PlanTexts {
     calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
     portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only keys that you add can push.' },
     afterwards: [
+      ...describeHttps(spec),
       'If you have started a deploy, it continues by itself. Otherwise, run **Deploy App** on the folder of your app.',
     ],
   };

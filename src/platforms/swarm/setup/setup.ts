@@ -7,6 +7,7 @@ import { holdsOnAll, withNode, onAnyNode } from '../../../core/ssh/nodes';
 import { adoptDomain, domainOf } from '../../../core/ssh/readDomain';
 import { PORTS } from '../../../protocol';
 import { readStatus, callCluster, readStatusInQuorum } from '../client';
+import { httpsStep } from '../https/httpsStep';
 import { agentStep } from './agentStep';
 import { joinStep, swarmStep } from './swarmStep';
 import { renderSwarmUserData } from './userData';
@@ -57,7 +58,7 @@ export const swarmSetup: PlatformSetup = {
   userData: async (run) =>
     renderSwarmUserData({ ...(await readFirstLogin(run)), swapSizeMb: run.journal.data.spec.swapSizeMb }),
   form: () => [baseStep, agentStep, swarmStep],
-  install: () => [domainStep()],
+  install: ({ httpsDirectory }) => [domainStep(), ...(httpsDirectory === undefined ? [] : [httpsStep(httpsDirectory)])],
   // A router without a certificate may refuse port 443.
   answeringPorts: () => Promise.resolve([PORTS.router, PORTS.git]),
   afterBoot: {

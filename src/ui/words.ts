@@ -56,7 +56,7 @@ const COUNTED: readonly ClusterState[] = ['healthy', 'degraded', 'atRisk', 'noQu
  * important comes first, because narrow places cut off the end.
  */
 export const describeState = (cluster: Stated): string =>
-  `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
+  cluster.partlyDeleted ?? `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
 
 export const stateParts = (cluster: Stated): string[] => [
   ...(harmfulOverload(cluster) ? ['overloaded'] : []),
@@ -73,17 +73,18 @@ function describeFailingApps({ failingApps = [] }: Pick<Stated, 'failingApps'>):
 }
 
 /** The state in a word. A cluster is not called healthy while an app fails. */
-export function nameState(cluster: Pick<Stated, 'state' | 'failingApps'>): string {
+export function nameState(cluster: Pick<Stated, 'state' | 'failingApps' | 'partlyDeleted'>): string {
+  if (cluster.partlyDeleted !== undefined) return cluster.partlyDeleted;
   const failing = describeFailingApps(cluster);
   if (failing === undefined) return CLUSTER_STATES[cluster.state];
   return cluster.state === 'healthy' ? failing : `${CLUSTER_STATES[cluster.state]} · ${failing}`;
 }
 
 /** The state whose icon and rank the cluster gets. */
-export const shownState = ({ state, failingApps }: Pick<Stated, 'state' | 'failingApps'>): ClusterState =>
-  state === 'healthy' && failingApps !== undefined ? 'degraded' : state;
+export const shownState = ({ state, failingApps, partlyDeleted }: Pick<Stated, 'state' | 'failingApps' | 'partlyDeleted'>): ClusterState =>
+  state === 'healthy' && (failingApps ?? partlyDeleted) !== undefined ? 'degraded' : state;
 
-type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps'>;
+type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps' | 'partlyDeleted'>;
 
 function describeVotes(cluster: Stated): string[] {
   const { state, quorum } = cluster;

@@ -140,7 +140,7 @@ export class Monitor {
   async #request(send: () => Promise<PageAnswer>): Promise<Answer> {
     const startedAt = this.#own.time.now();
     const answer = await send();
-    return answer.status === undefined ? await this.#explainSilence(startedAt) : answer;
+    return answer.status === undefined ? { ...answer, ...(await this.#explainSilence(startedAt)) } : answer;
   }
 
   #requestAtRouters(): Promise<PageAnswer> {

@@ -4,6 +4,7 @@ import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';
 import { partsOf, type Availability } from './samples';
 import { describeGaps, formatGap } from './describeGaps';
+import { findGapCauses } from './gapCauses';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../model/format';
 import { describeReservedIpMove } from './reservedIpMove';
@@ -28,7 +29,8 @@ export function renderReport(input: Input): string {
   const { facts, measured, speed, words } = input;
   const { one } = unitWords(measured.cluster);
   const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
-  const advice = findAdvice(measured, input.provider);
+  const causes = findGapCauses(measured, words);
+  const advice = [...new Set([...findAdvice(measured, input.provider), ...causes.flatMap((cause) => cause.advice ?? [])])];
   return [
     `# Fault drill on ${measured.cluster.name}`,
     hasScaledTime(input)
@@ -36,6 +38,7 @@ export function renderReport(input: Input): string {
       : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
     [explainName(measured, words), ...(facts.reservedIp ? [describeReservedIpMove(facts.reservedIp)] : [])].join(' '),
+    causes.length === 0 ? undefined : `**What failed:** ${causes.map(({ text }) => text).join(' ')}`,
     advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
     describeNodes(input),
     `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(drawTimeline(input))})`,
@@ -133,7 +136,7 @@ function describeData({ data, support }: DrillMeasurement, words: OutageWords): 
 function describeRecovery(part: PartReport, offSeconds: number, words: OutageWords): string {
   const { requests, failed, gaps, recoveredAfterSeconds: after } = part;
   if (requests === 0) return 'not measured';
-  if (failed === 0) return 'did not stop';
+  if (failed === 0) return `did not stop${part.answeredByAnother === 0 ? '' : `, but ${part.answeredByAnother} of the requests needed another router`}`;
   if (after === null) return `not before the ${words.start}`;
   if (after === 0) return `failed only after the ${words.start}`;
   const failsAgain = gaps.some(({ from }) => from >= offSeconds && from > after);

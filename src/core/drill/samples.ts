@@ -1,5 +1,11 @@
 import type { DrillSupport } from '../ports/platform';
 
+/** What a visitor's request got in place of the page, and from where. A number is the status of an error page. */
+export interface Miss {
+  readonly address: string;
+  readonly got: number | 'noConnection' | 'noPage';
+}
+
 /** One probe of a part of the platform. Times are the provider's milliseconds since the epoch. */
 export interface Sample {
   readonly sentAt: number;
@@ -10,6 +16,7 @@ export interface Sample {
   readonly isUnmeasured?: true;
   /** Routers that were tried before the one whose answer counts. Absent: none. */
   readonly detours?: number;
+  readonly miss?: Miss;
 }
 
 /** A time in which a part did not answer: from the first request that failed to the next one that was answered. */

@@ -5,6 +5,7 @@ import { describeMoving } from '../model/reservedIp';
 import type { ReservedIpSnapshot } from '../model/snapshot';
 import type { Run } from '../ports/step';
 import { readStatus } from '../ssh/readStatus';
+import type { Miss } from './samples';
 import { ANSWER_MS, isGoodAnswer, pageOf, type PageAnswer, type WebProbe } from './webProbe';
 
 /** The name that a visitor types, and where it leads before the drill. */
@@ -92,17 +93,20 @@ export class Visitor {
   async request(): Promise<PageAnswer> {
     const turn = this.#turn++;
     const addresses = await this.#resolve();
+    let miss: Miss | undefined;
     for (let detours = 0; detours < addresses.length; detours++) {
       const address = addresses[(turn + detours) % addresses.length] ?? '';
+      miss = { address, got: 'noConnection' };
       try {
-        const status = await this.#ask(address);
-        return { isAnswered: this.#isGood(address, status), detours, status };
+        const status = await this.#ask(address, () => (miss = { address, got: 'noPage' }));
+        const isAnswered = this.#isGood(address, status);
+        return { isAnswered, detours, status, ...(!isAnswered && { miss: { address, got: status } }) };
       } catch (error) {
         this.probe.signal.throwIfAborted();
         if (!isRefused(error)) break;
       }
     }
-    return { isAnswered: false };
+    return { isAnswered: false, ...(miss && { miss }) };
   }
 
   /** A server outside of the cluster may answer by itself, with a redirect for example, while the app is down. */
@@ -111,12 +115,14 @@ export class Visitor {
     return this.visited.nodes.has(address) ? isGoodAnswer(target, status) : status === target.status;
   }
 
-  async #ask(address: string): Promise<number> {
+  async #ask(address: string, onConnect: () => void): Promise<number> {
     const { provider, timeout, target, signal } = this.probe;
     return await timeout.run(ANSWER_MS, signal, async (until) => {
-      const connect = (port: number) => {
+      const connect = async (port: number) => {
         const limit = provider.clock.deadline(CONNECT_MS, until);
-        return provider.dialer.connect(address, this.visited.port ?? port, limit.signal).finally(() => limit.dispose());
+        const socket = await provider.dialer.connect(address, this.visited.port ?? port, limit.signal).finally(() => limit.dispose());
+        onConnect();
+        return socket;
       };
       // Without an app, the routers would pass the name to the platform's API, which has no health check.
       return await readStatus(connect, pageOf(address, target.host && hostOf(this.visited)), until);

@@ -4,7 +4,7 @@ import type { ClusterSnapshot, NodeSnapshot, ObservedUnit, Vote } from './snapsh
 /** A cluster in the automation API (apiVersion 1). On every platform, a vote is called `etcd` and a process is a systemd unit. */
 export interface PublicSnapshot extends Omit<
   ClusterSnapshot,
-  'nodes' | 'processes' | 'overload' | 'guideSteps' | 'stoppedUnit'
+  'nodes' | 'processes' | 'overload' | 'guideSteps' | 'stoppedUnit' | 'partlyDeleted'
 > {
   readonly nodes: readonly PublicNode[];
 }
@@ -18,6 +18,7 @@ export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot
   delete cluster.overload; // Programs learn of an overload from `summary`.
   delete cluster.guideSteps;
   delete cluster.stoppedUnit;
+  delete cluster.partlyDeleted;
   const unplaced = processes.filter((process) => process.unit === undefined && !isPlaced(process));
   const units = [...cluster.units, ...processesWithoutUnit({ processes }).map(toUnit)];
   return {

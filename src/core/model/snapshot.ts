@@ -211,6 +211,8 @@ export interface ClusterSnapshot {
   /** The worst problem apart from members that are down, such as "3 units failed". It is part of the summary. Absent: none. */
   readonly trouble?: string;
   readonly overload?: Overload;
+  /** After a destroy that has not finished: "partly deleted, still billed". It begins the summary. */
+  readonly partlyDeleted?: string;
   /** The apps whose processes or requests fail. They don't change `state`. Absent: none. */
   readonly failingApps?: readonly string[];
   /** What the checks have found in the running apps, unless it is dismissed. Absent: nothing. */

@@ -10,15 +10,28 @@ export interface Line extends Moment {
   /** Grows with each new line. */
   readonly id: number;
   readonly text: string;
+  /** The lines about one thing are told in the order in which they happened. Absent in lines up to version 0.9.0. */
+  readonly subject?: string;
 }
 
 export const MAX_LINES = 200;
 /** A unit that starts on another node later than this after the loss of its node moves for another reason. */
 const MAX_MOVE_MS = 30 * 60_000;
 
-/** Adds lines, newest first. The oldest are dropped. */
-export const addLines = (lines: readonly Line[], added: readonly Line[]): Line[] =>
-  [...lines, ...added].sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
+export function subjectOf(change: Change): string {
+  if (change.kind === 'node') return `node ${change.node}`;
+  return change.kind === 'unit' ? `unit ${change.name}` : change.kind;
+}
+
+/** Adds lines, newest first. The oldest are dropped. A change that was noticed late came before the next one of its subject. */
+export function addLines(lines: readonly Line[], added: readonly Line[]): Line[] {
+  const beforeNext = (line: Line): Line => {
+    if (line.isExact || line.subject === undefined) return line;
+    const later = added.filter(({ id, subject }) => id > line.id && subject === line.subject);
+    return { ...line, at: Math.min(line.at, ...later.map(({ at }) => at)) };
+  };
+  return [...lines, ...added].map(beforeNext).sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
+}
 
 interface Words {
   readonly consensus: string;

@@ -65,9 +65,9 @@ export async function readMoment(
   }
 }
 
-/** The sources of these changes tell only of the latest election or start, which after a pause may not be that of the change. */
+/** The sources of these changes tell only of the latest election, split or start, which after a pause may not be that of the change. */
 function earliestOf(change: Change, { since, quorumSince }: Watched): number {
-  if (change.kind === 'quorum') return quorumSince;
+  if (change.kind === 'quorum' || (change.kind === 'node' && change.to === 'cutOff')) return quorumSince;
   return change.kind === 'unit' || (change.kind === 'node' && change.to === 'up') ? since : -Infinity;
 }
 
@@ -91,11 +91,13 @@ async function readSource(run: PlatformRun, change: Change, scene: Scene): Promi
 
 async function readNodeChange(
   run: PlatformRun,
-  { node, to }: Change & { kind: 'node' },
+  { node, from, to }: Change & { kind: 'node' },
   instanceId: number | undefined,
 ): Promise<number | undefined> {
   if (instanceId === undefined) return undefined;
   if (to === 'up') return await readLeaderSince(run, node);
+  // A node that boots into a split is cut off only since then.
+  if (to === 'cutOff' && from !== 'up') return undefined;
   if (to === 'booting') return await readAction(run, instanceId, POWER_ON);
   return (
     (to === 'off' ? await readAction(run, instanceId, POWER_OFF) : undefined) ??

@@ -6,7 +6,7 @@ import { readExactTime } from '../steps/poll';
 import { without } from '../watch/observation';
 import { realTime } from '../watch/pollInterval';
 import { SharedReads } from '../watch/sharedReads';
-import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
+import { addLines, describeChange, findQuorumLoss, subjectOf, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment, type TimelineState, type Watched } from './moments';
 import { toScene, type NodeInScene, type Scene } from './scene';
 import { compareScenes, type Change } from './changes';
@@ -135,7 +135,7 @@ export async function describeChanges(
   const lines = dated.map(([change, noticed], i): Line => {
     const loss = change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined;
     const moment = loss !== undefined && loss.at >= watched.quorumSince ? loss : noticed;
-    return { id: firstId + i, ...moment, text: describeChange(change, moment, known, words) };
+    return { id: firstId + i, ...moment, subject: subjectOf(change), text: describeChange(change, moment, known, words) };
   });
   const quorumAt = lines[changes.findIndex(({ kind }) => kind === 'quorum')]?.at;
   return { scene, lines: addLines(before.lines, lines), quorumAt };

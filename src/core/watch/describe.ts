@@ -1,6 +1,6 @@
 import { describeAbilities } from '../model/abilities';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
-import { joinNames } from '../model/format';
+import { capitalize, joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import type {
   ClusterSnapshot,
@@ -37,9 +37,10 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const isCurrent = unitsAt !== undefined && missedLooks < 2 && !quorum.isLost && !quorum.isImpossible && !isRemembered;
   const units = cluster.platform.watch.describe(seen.units, { ...cluster, nodes, isCurrent, isRemembered });
   const firewall = describeFirewall(cluster, seen, { nodes, isInstalled: units.isInstalled });
-  const isFinished = cluster.activity === undefined && cluster.steps.every(({ state }) => state === 'done');
+  const partlyDeleted = describePartlyDeleted(cluster, nodes);
+  const isFinished = partlyDeleted === undefined && cluster.activity === undefined && cluster.steps.every(({ state }) => state === 'done');
   const address = describeReservedIp(cluster, seen, nodes);
-  const losses = isFinished ? [...findTagLosses(seen), ...address.losses, ...units.losses] : [];
+  const losses = isFinished ? [...address.losses, ...findTagLosses(seen), ...units.losses] : [];
   // An operation that runs may be the repair.
   const isDamaged = losses.length > 0 && cluster.isBusy !== true;
   const stoppedUnit = isDamaged && losses.length === 1 ? units.stoppedUnit : undefined;
@@ -60,9 +61,9 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     isRemembered,
   });
   const problem = describeProblems(cluster, seen, nodes, [
+    cluster.journal?.reservedIpProblem,
     cluster.isBusy === true ? undefined : firewall?.problem,
     repair,
-    cluster.journal?.reservedIpProblem,
   ]);
   const seenAt = lastSeen(seen);
   return {
@@ -71,6 +72,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     provider: cluster.spec.provider,
     software: describeSoftware(cluster.platform),
     ...verdict,
+    ...(partlyDeleted !== undefined && { partlyDeleted, summary: `${capitalize(partlyDeleted)}. ${verdict.summary}` }),
     ...(overload && { overload }),
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(address.snapshot && { reservedIp: address.snapshot }),
@@ -113,6 +115,12 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(problem === undefined ? {} : { problem }),
     ...(firewall?.isRepairable === true || repair !== undefined ? { isRepairable: true } : {}),
   };
+}
+
+/** For a cluster whose destroy has failed or was cancelled. */
+function describePartlyDeleted({ journal, activity, spec }: TrackedCluster, nodes: readonly NodeSnapshot[]): string | undefined {
+  if (journal?.isDestroying !== true || activity !== undefined) return undefined;
+  return isBilled(spec) && nodes.some(({ state }) => state !== 'gone') ? 'partly deleted, still billed' : 'partly deleted';
 }
 
 /** Machines without a firewall are reported by `describeFirewall` instead. */
@@ -183,6 +191,7 @@ function isPriceUnknown(cluster: TrackedCluster, { machines, cloudSeenAt }: Obse
   return !isPriced && (cloudSeenAt === undefined || !cluster.nodes.every(isSeen));
 }
 
+/** What costs money comes first, because a row cuts off the end. */
 function describeProblems(
   cluster: TrackedCluster,
   seen: Observation,
@@ -191,20 +200,21 @@ function describeProblems(
 ): string | undefined {
   const noMembers = nodes.filter(({ isNoMember }) => isNoMember === true);
   const others = nodes.filter(({ name }) => !noMembers.some((node) => node.name === name));
-  const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, cluster.problem, seen.cloudProblem];
+  const isDestroying = cluster.journal?.isDestroying === true;
+  const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, isDestroying ? undefined : cluster.problem, seen.cloudProblem];
   const knownIds = new Set(cluster.nodes.map((node) => node.instanceId));
   const unexpectedMachines = others.filter((node) => !knownIds.has(node.instanceId));
   if (unexpectedMachines.length > 0 && cluster.activity === undefined) {
     const names = joinNames(unexpectedMachines.map((node) => node.name));
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
     const remedy = unexpectedMachineRemedy(cluster, unexpectedMachines, seen.members);
-    problems.push(`Unexpected ${machineWord(cluster.spec)}s with the cluster's tag: ${names}.${billed} ${remedy}`);
+    problems.unshift(`Unexpected ${machineWord(cluster.spec)}s with the cluster's tag: ${names}.${billed} ${remedy}`);
   }
   const gone = others.filter(({ state }) => state === 'gone');
   if (gone.length > 0 && cluster.activity !== 'destroying') {
     problems.push(`Deleted ${machineWord(cluster.spec)}s: ${gone.map((node) => node.name).join(', ')}.`);
   }
-  const texts = problems.filter((text) => text !== undefined);
+  const texts = [isDestroying ? cluster.problem : undefined, ...problems].filter((text) => text !== undefined);
   return texts.length === 0 ? undefined : texts.join(' ');
 }
 

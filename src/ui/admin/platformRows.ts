@@ -31,7 +31,7 @@ export function platformRow(cluster: ClusterSnapshot): Row {
     tooltip: tooltip(
       `${title} platform`,
       [
-        ['Units', isInstalled ? summarizeKnownUnits(cluster, groups) : 'none'],
+        ['Units', isInstalled ? summarizeKnownUnits(cluster, groups) : describePlatform(cluster, groups)],
         ['Domain', cluster.domain],
       ],
       nodeParts === undefined
@@ -58,6 +58,9 @@ const HINTS: Readonly<Record<PlatformSnapshot['state'], string | undefined>> = {
 
 function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]): string {
   if (groups.length === 0) {
+    // Without quorum, the units may exist and can't be read.
+    if (['noQuorum', 'unreachable'].includes(cluster.state) && cluster.unitsSeenAt === undefined) return 'unknown';
+    if (cluster.state === 'unknown' && cluster.unitsSeenAt === undefined) return 'not checked yet';
     return hasAbility(cluster, 'installation') ? 'not installed' : 'not checked yet';
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;

@@ -3,7 +3,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
-import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
+import { CLUSTER_STATES, count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS, withoutGreen } from '../rows/icons';
 import { Row, fitParts } from '../rows/row';
 import { nodeContext } from '../rows/rowContext';
@@ -31,7 +31,8 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   const withoutQuorum = nodes.filter((node) => node.lacksQuorum === true).length;
   const ready = nodes.filter((node) => describeCondition(cluster, node) === undefined).length;
   const counted = `${ready} of ${nodes.length} ready`;
-  const summary = isStale(cluster)
+  const isUnknown = nodes.every((node) => node.state === 'unreachable' || isUnchecked(cluster, node));
+  const summary = isUnknown ? 'unknown' : isStale(cluster)
     ? `last known ${counted}`
     : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} ${withoutQuorum === 1 ? 'lacks' : 'lack'} quorum`}`;
   return new Row({
@@ -112,9 +113,14 @@ const processesOn = (cluster: ClusterSnapshot, node: NodeSnapshot): ShownProcess
     .filter(({ machineId }) => machineId === node.machineId)
     .map((process) => showProcess(cluster, process));
 
+/** Before the first check, a node that has a machine looks like one that has none yet. */
+const isUnchecked = ({ state }: ClusterSnapshot, node: NodeSnapshot): boolean =>
+  state === 'unknown' && node.state === 'missing' && node.instanceId !== 0;
+
 /** Why the node is not ready. The count, the icon and the text of a node all follow from this. */
 function describeCondition(cluster: ClusterSnapshot, node: NodeSnapshot): string | undefined {
   if (node.isNoMember === true) return NO_MEMBER;
+  if (isUnchecked(cluster, node)) return CLUSTER_STATES.unknown;
   if (node.state !== 'ready') return NODE_STATES[node.state];
   if (node.vote === 'down')
     return `${cluster.software.consensus} ${cluster.state === 'creating' ? 'starting' : 'down'}`;

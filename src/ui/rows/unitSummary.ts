@@ -44,18 +44,25 @@ const clockTime = (at: number): string =>
 /** The summary for a row. If it is too long for a sidebar of the default width, only `38 of 41 running` remains. */
 export function summarizeBriefly(healths: readonly UnitHealth[]): string {
   const summary = summarizeUnits(healths);
-  return summary.length <= 27 ? summary : `${countRunning(healths)} running`;
+  if (summary.length <= 27) return summary;
+  const running = countOf(healths, 'running');
+  const stale = countOf(healths, 'stale');
+  if (stale === 0) return `${countRunning(healths)} running`;
+  // Those that are not confirmed may be running too.
+  return running === 0 ? `${stale} of ${healths.length} not confirmed` : `${running} running, ${stale} not confirmed`;
 }
 
+const countOf = (healths: readonly UnitHealth[], health: UnitHealth): number => healths.filter((each) => each === health).length;
+
 export const countRunning = (healths: readonly UnitHealth[]): string =>
-  `${healths.filter((health) => health === 'running').length} of ${healths.length}`;
+  `${countOf(healths, 'running')} of ${healths.length}`;
 
 /** `38 of 41 running, 2 starting, 1 failed`. */
 export function summarizeUnits(healths: readonly UnitHealth[]): string {
-  const number = (health: UnitHealth): number => healths.filter((each) => each === health).length;
+  const number = (health: UnitHealth): number => countOf(healths, health);
   const others = WORST_FIRST.filter((health) => health !== 'running' && number(health) > 0);
-  const head = `${countRunning(healths)} running`;
-  return [head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(
+  const head = number('running') === 0 && number('stale') > 0 ? [] : [`${countRunning(healths)} running`];
+  return [...head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(
     ', ',
   );
 }

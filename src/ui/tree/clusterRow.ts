@@ -1,4 +1,5 @@
 import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
+import { capitalize } from '../../core/model/format';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { redisSection } from '../redis/redisRows';
 import { GUIDE_STEPS, nextStepOf } from '../../core/model/guideSteps';
@@ -69,6 +70,7 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
 const ROOM = 31;
 
 function describeCluster(cluster: ClusterSnapshot): string {
+  if (cluster.partlyDeleted !== undefined) return cluster.partlyDeleted;
   const [first, ...rest] = stateParts(cluster);
   const seen = lastSeen(cluster);
   if (seen !== undefined) return fitParts([`seen ${seen}`, first], ROOM);
@@ -112,9 +114,10 @@ function clusterChildren(
 ): Row[] {
   const isBuilding = cluster.state === 'creating' && cluster.units.length === 0;
   return [
+    partlyDeletedRow(cluster),
     overloadRow(cluster),
     troubleRow(cluster),
-    problemRow(cluster),
+    cluster.partlyDeleted === undefined ? problemRow(cluster) : undefined,
     setupRow(cluster, note),
     guideRow(cluster),
     operator && productionRow(cluster, operator),
@@ -132,6 +135,20 @@ function clusterChildren(
     isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),
   ].filter((row) => row !== undefined);
+}
+
+function partlyDeletedRow({ id, partlyDeleted, problem }: ClusterSnapshot): Row | undefined {
+  if (partlyDeleted === undefined) return undefined;
+  const target = new Target(id);
+  return new Row({
+    id: `${id}/problem`,
+    label: `${capitalize(partlyDeleted)}: run Destroy Cluster again`,
+    icon: PROBLEM_ICON,
+    context: 'clusterProblem',
+    target,
+    tooltip: `${problem ?? ''}\nClick to destroy the rest.`,
+    command: { command: 'deis.cluster.destroy', title: 'Destroy Cluster', arguments: [target] },
+  });
 }
 
 function overloadRow(cluster: ClusterSnapshot): Row | undefined {

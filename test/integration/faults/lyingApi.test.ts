@@ -50,6 +50,10 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     await operator.faults.end('practice');
     await operator.refresh(id);
     assert.equal(operator.snapshots()[0]?.nodes.find(({ name }) => name === 'small-2')?.state, 'off');
+    await operator.faults.start('practice', { kind: 'api-refuses', method: 'POST', message: 'Out of order.' });
+    const quoted = /did not power on small-2, because the API failed \(.*Out of order/;
+    await fails(operator.nodes.power(id, 'small-2', 'power_on', context()), 'outcomeUnknown', quoted);
+    await operator.faults.end('practice');
     await operator.nodes.power(id, 'small-2', 'power_on', context());
     await holdsOne();
   });

@@ -2,6 +2,7 @@
 import { splitLines } from '../../../core/parse/lines';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
+import { readMachines } from '../../../core/provision/readMachines';
 import { runCommand } from '../../../core/ssh/command';
 import { onEachNode } from '../../../core/ssh/nodes';
 import { parseProcessUnit } from '../model/processUnits';
@@ -9,9 +10,11 @@ import { parseProcessUnit } from '../model/processUnits';
 /** fleet writes the file of each unit that it loads on a node. */
 const FOLDER = '/run/fleet/units';
 
-/** The results of the nodes that answer. */
+/** The results of the nodes that answer. Those that are off are not asked, because that would take long. */
 async function askNodes<T>(run: Run, ask: (node: NodeConnection) => Promise<T>): Promise<{ name: string; value: T }[]> {
-  return (await onEachNode(run, ask)).filter((outcome) => 'value' in outcome);
+  const off = (await readMachines(run).catch(() => [])).filter(({ status }) => status === 'off');
+  const scope = run.journal.data.nodes.flatMap(({ name, instanceId }) => (off.some(({ id }) => id === instanceId) ? [] : name));
+  return (await onEachNode({ ...run, scope }, ask)).filter((outcome) => 'value' in outcome);
 }
 
 /** Undefined if no node that answers has the unit. */

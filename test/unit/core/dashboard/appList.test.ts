@@ -33,6 +33,19 @@ describe('The apps whose availability is measured', () => {
     ]);
   });
 
+  it('A new app is measured as soon as its processes are seen', async () => {
+    let running: string[] = [];
+    const apps = new AppList({ time: new FakeTime(), ask: () => Promise.resolve(running) });
+    const takeSample = (processes: object[]) =>
+      apps.measure({ ...cluster, processes } as ClusterSnapshot, context, (measured) =>
+        Promise.resolve({ up: measured.map(({ name }) => name), down: [] }),
+      );
+
+    await takeSample([]);
+    running = ['shop'];
+    assert.deepEqual((await takeSample([{ app: 'shop' }]))?.up, ['shop']);
+  });
+
   it('The controller is asked for the apps every five minutes while all of them answer', async () => {
     const time = new FakeTime();
     let asked = 0;

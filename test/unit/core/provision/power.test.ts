@@ -76,6 +76,13 @@ describe('Power commands', () => {
     assert.equal(droplet('deis-2').isOn, false);
   });
 
+  it("A power-off or reboot that the API keeps failing is reported with the API's error", async () => {
+    harness.world.cloud.fail('actOnMachine', 'outcomeUnknown', { times: 100 });
+
+    for (const verb of ['power_off', 'reboot'] as const)
+      await assert.rejects(operator.nodes.power(id, 'deis-2', verb, context()), /The fake cloud failed at actOnMachine/);
+  });
+
   it('A reboot whose request was lost is requested again', async () => {
     const before = droplet('deis-3').bootedAt;
     harness.world.cloud.fail('actOnMachine', 'outcomeUnknown');

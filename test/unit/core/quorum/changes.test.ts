@@ -166,6 +166,17 @@ describe('The timeline of Show Quorum', () => {
     }
   });
 
+  it('The timeline does not call a node new that Recover Quorum has taken out and added again', () => {
+    assert.deepEqual(tell(clusterOf(), clusterOf({ 5: { vote: 'proxy' } }), clusterOf()), ['deis-5 joins']);
+  });
+
+  it('A change that was noticed late stays before the next change of the same thing', () => {
+    const noticed = { id: 1, at: 50, isExact: false, subject: 'leader', text: 'deis-4 leads' };
+    const next = { id: 2, at: 30, isExact: true, subject: 'leader', text: 'deis-1 leads' };
+
+    assert.deepEqual(addLines([noticed], [next]), [next, { ...noticed, at: 30 }]);
+  });
+
   it('The timeline tells that an added node joins when it votes', () => {
     const withSixth = (sixth: Pick<NodeSnapshot, 'state' | 'vote'>): ClusterSnapshot =>
       clusterOf({}, { nodes: [...clusterOf().nodes, { name: 'deis-6', instanceId: 6, ...sixth }] });

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Fault } from '../../../../practice/src/protocol';
+import { mapValues } from '../../../../src/core/dashboard/sample';
 import type { MachineAction } from '../../../../src/core/model/cloud';
-import { readMoment, type Moment } from '../../../../src/core/quorum/moments';
+import { readMoment, type Moment, type Watched } from '../../../../src/core/quorum/moments';
 import { describeChanges } from '../../../../src/core/quorum/recorder';
 import { toScene } from '../../../../src/core/quorum/scene';
 import { FakeTime } from '../watch/fakeTime';
-import { clusterOf, OFF } from './cluster';
+import { ALONE, clusterOf, OFF } from './cluster';
 import { SPEC } from '../../../samples';
 import type { PlatformRun } from '../../../../src/core/ports/platform';
 
@@ -62,6 +63,27 @@ describe('The time of a line in the timeline', () => {
     const { lines } = await describeChanges(run, { before, after: scene, changes: [move], watched: WATCHED });
 
     assert.equal(lines[0]?.text, 'database moved to deis-3 after about 30 s');
+  });
+
+  it('After a pause, a lost quorum is not dated by the losses from before it', async () => {
+    const run = {
+      provider: { clock, cloud: {} },
+      platform: { consensus: 'etcd' },
+      journal: { data: { spec: SPEC, nodes: [] } },
+      signal: new AbortController().signal,
+    } as unknown as PlatformRun;
+    const lost = toScene(clusterOf({ 1: OFF, 2: OFF, 3: OFF, 4: ALONE, 5: ALONE })) ?? assert.fail();
+    const nodes = mapValues(lost.nodes, (node) => ({ ...node, lostAt: NOW - 8 * MINUTE }));
+    const after = { ...lost, nodes };
+    const before = { scene: { ...after, isHeld: true }, lines: [], comparedAt: NOW - 7 * MINUTE };
+    const dateLoss = async (watched: Watched): Promise<unknown> => {
+      const { lines } = await describeChanges(run, { before, after, changes: [{ kind: 'quorum', isHeld: false }], watched });
+      return lines.map(({ at, isExact }) => [at, isExact]);
+    };
+
+    assert.deepEqual(await dateLoss(WATCHED), [[NOW - 8 * MINUTE, true]]);
+    assert.deepEqual(await dateLoss({ since: Infinity, quorumSince: Infinity }), [[NOW, false]]);
+    assert.deepEqual(await dateLoss({ ...WATCHED, quorumSince: NOW - MINUTE }), [[NOW, false]], 'quorum was back since');
   });
 
   it('A node that crashes does not get the time of its earlier power-off', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { describeUnitState, summarizeUnits, worstHealth } from '../../../../src/ui/rows/unitSummary';
+import { describeUnitState, summarizeBriefly, summarizeUnits, worstHealth } from '../../../../src/ui/rows/unitSummary';
 import { unitSeen } from '../../../samples';
 
 describe('The health of a unit', () => {
@@ -24,6 +24,12 @@ describe('The health of a unit', () => {
     assert.equal(worstHealth(['running', 'starting', 'failed']), 'failed');
     assert.equal(worstHealth(['running', 'running']), 'running');
     assert.equal(worstHealth([]), undefined);
+  });
+
+  it('Units that are not confirmed are never counted as if they had stopped', () => {
+    assert.equal(summarizeBriefly(['stale', 'stale']), '2 not confirmed');
+    assert.equal(summarizeBriefly(['running', 'stale', 'stale']), '1 running, 2 not confirmed');
+    assert.equal(summarizeBriefly(['stale', 'starting', 'missing']), '1 of 3 not confirmed');
   });
 
   it('tally() counts the units of a group by health', () => {

@@ -56,7 +56,8 @@ const COUNTED: readonly ClusterState[] = ['healthy', 'degraded', 'atRisk', 'noQu
  * important comes first, because narrow places cut off the end.
  */
 export const describeState = (cluster: Stated): string =>
-  cluster.partlyDeleted ?? `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
+  cluster.partlyDeleted ??
+  `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
 
 export const stateParts = (cluster: Stated): string[] => [
   ...(harmfulOverload(cluster) ? ['overloaded'] : []),
@@ -81,10 +82,17 @@ export function nameState(cluster: Pick<Stated, 'state' | 'failingApps' | 'partl
 }
 
 /** The state whose icon and rank the cluster gets. */
-export const shownState = ({ state, failingApps, partlyDeleted }: Pick<Stated, 'state' | 'failingApps' | 'partlyDeleted'>): ClusterState =>
+export const shownState = ({
+  state,
+  failingApps,
+  partlyDeleted,
+}: Pick<Stated, 'state' | 'failingApps' | 'partlyDeleted'>): ClusterState =>
   state === 'healthy' && (failingApps ?? partlyDeleted) !== undefined ? 'degraded' : state;
 
-type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps' | 'partlyDeleted'>;
+type Stated = Pick<
+  ClusterSnapshot,
+  'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps' | 'partlyDeleted'
+>;
 
 function describeVotes(cluster: Stated): string[] {
   const { state, quorum } = cluster;

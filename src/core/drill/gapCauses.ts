@@ -52,7 +52,8 @@ function findCause(measured: DrillMeasurement, { sentAt }: Sample, { address, go
   if (lost.length === 0) return { describe: answered };
   const homes = joinNames([...new Set(lost.map(({ node }) => node))].sort());
   return {
-    describe: (places) => `${answered(places)}, most likely because a router still forwarded requests to the app's processes on ${homes}`,
+    describe: (places) =>
+      `${answered(places)}, most likely because a router still forwarded requests to the app's processes on ${homes}`,
     advice: DEAD_PROCESSES,
   };
 }
@@ -63,7 +64,8 @@ export function findGapCauses(measured: DrillMeasurement, words: OutageWords): G
   const groups = new Map<string, { cause: Cause; addresses: string[] }>();
   for (const sample of samples['web'] ?? []) {
     const { miss, sentAt, isUnmeasured } = sample;
-    if (miss === undefined || isUnmeasured === true || (sample.endedAt ?? sentAt) < offAt || sentAt >= endedAt) continue;
+    if (miss === undefined || isUnmeasured === true || (sample.endedAt ?? sentAt) < offAt || sentAt >= endedAt)
+      continue;
     const cause = findCause(measured, sample, miss, words);
     const group = groups.get(cause.describe('')) ?? { cause, addresses: [] };
     group.addresses.push(miss.address);

@@ -30,7 +30,9 @@ export function renderReport(input: Input): string {
   const { one } = unitWords(measured.cluster);
   const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
   const causes = findGapCauses(measured, words);
-  const advice = [...new Set([...findAdvice(measured, input.provider), ...causes.flatMap((cause) => cause.advice ?? [])])];
+  const advice = [
+    ...new Set([...findAdvice(measured, input.provider), ...causes.flatMap((cause) => cause.advice ?? [])]),
+  ];
   return [
     `# Fault drill on ${measured.cluster.name}`,
     hasScaledTime(input)
@@ -136,7 +138,8 @@ function describeData({ data, support }: DrillMeasurement, words: OutageWords): 
 function describeRecovery(part: PartReport, offSeconds: number, words: OutageWords): string {
   const { requests, failed, gaps, recoveredAfterSeconds: after } = part;
   if (requests === 0) return 'not measured';
-  if (failed === 0) return `did not stop${part.answeredByAnother === 0 ? '' : `, but ${part.answeredByAnother} of the requests needed another router`}`;
+  if (failed === 0)
+    return `did not stop${part.answeredByAnother === 0 ? '' : `, but ${part.answeredByAnother} of the requests needed another router`}`;
   if (after === null) return `not before the ${words.start}`;
   if (after === 0) return `failed only after the ${words.start}`;
   const failsAgain = gaps.some(({ from }) => from >= offSeconds && from > after);

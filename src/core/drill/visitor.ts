@@ -120,7 +120,9 @@ export class Visitor {
     return await timeout.run(ANSWER_MS, signal, async (until) => {
       const connect = async (port: number) => {
         const limit = provider.clock.deadline(CONNECT_MS, until);
-        const socket = await provider.dialer.connect(address, this.visited.port ?? port, limit.signal).finally(() => limit.dispose());
+        const socket = await provider.dialer
+          .connect(address, this.visited.port ?? port, limit.signal)
+          .finally(() => limit.dispose());
         onConnect();
         return socket;
       };

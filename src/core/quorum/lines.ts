@@ -30,7 +30,10 @@ export function addLines(lines: readonly Line[], added: readonly Line[]): Line[]
     const later = added.filter(({ id, subject }) => id > line.id && subject === line.subject);
     return { ...line, at: Math.min(line.at, ...later.map(({ at }) => at)) };
   };
-  return [...lines, ...added].map(beforeNext).sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
+  return [...lines, ...added]
+    .map(beforeNext)
+    .sort((a, b) => b.at - a.at || b.id - a.id)
+    .slice(0, MAX_LINES);
 }
 
 interface Words {

@@ -30,7 +30,15 @@ const schema = v.object({
     units: v.record(v.string(), v.object({ unit: v.string(), node: v.string() })),
   }),
   lines: v.pipe(
-    v.array(v.object({ id: v.number(), at: v.number(), isExact: v.boolean(), text: v.string(), subject: v.exactOptional(v.string()) })),
+    v.array(
+      v.object({
+        id: v.number(),
+        at: v.number(),
+        isExact: v.boolean(),
+        text: v.string(),
+        subject: v.exactOptional(v.string()),
+      }),
+    ),
     v.maxLength(MAX_LINES),
   ),
 });

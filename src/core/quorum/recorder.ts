@@ -135,7 +135,12 @@ export async function describeChanges(
   const lines = dated.map(([change, noticed], i): Line => {
     const loss = change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined;
     const moment = loss !== undefined && loss.at >= watched.quorumSince ? loss : noticed;
-    return { id: firstId + i, ...moment, subject: subjectOf(change), text: describeChange(change, moment, known, words) };
+    return {
+      id: firstId + i,
+      ...moment,
+      subject: subjectOf(change),
+      text: describeChange(change, moment, known, words),
+    };
   });
   const quorumAt = lines[changes.findIndex(({ kind }) => kind === 'quorum')]?.at;
   return { scene, lines: addLines(before.lines, lines), quorumAt };

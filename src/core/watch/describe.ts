@@ -38,7 +38,10 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const units = cluster.platform.watch.describe(seen.units, { ...cluster, nodes, isCurrent, isRemembered });
   const firewall = describeFirewall(cluster, seen, { nodes, isInstalled: units.isInstalled });
   const partlyDeleted = describePartlyDeleted(cluster, nodes);
-  const isFinished = partlyDeleted === undefined && cluster.activity === undefined && cluster.steps.every(({ state }) => state === 'done');
+  const isFinished =
+    partlyDeleted === undefined &&
+    cluster.activity === undefined &&
+    cluster.steps.every(({ state }) => state === 'done');
   const address = describeReservedIp(cluster, seen, nodes);
   const losses = isFinished ? [...address.losses, ...findTagLosses(seen), ...units.losses] : [];
   // An operation that runs may be the repair.
@@ -118,9 +121,14 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
 }
 
 /** For a cluster whose destroy has failed or was cancelled. */
-function describePartlyDeleted({ journal, activity, spec }: TrackedCluster, nodes: readonly NodeSnapshot[]): string | undefined {
+function describePartlyDeleted(
+  { journal, activity, spec }: TrackedCluster,
+  nodes: readonly NodeSnapshot[],
+): string | undefined {
   if (journal?.isDestroying !== true || activity !== undefined) return undefined;
-  return isBilled(spec) && nodes.some(({ state }) => state !== 'gone') ? 'partly deleted, still billed' : 'partly deleted';
+  return isBilled(spec) && nodes.some(({ state }) => state !== 'gone')
+    ? 'partly deleted, still billed'
+    : 'partly deleted';
 }
 
 /** Machines without a firewall are reported by `describeFirewall` instead. */
@@ -201,7 +209,12 @@ function describeProblems(
   const noMembers = nodes.filter(({ isNoMember }) => isNoMember === true);
   const others = nodes.filter(({ name }) => !noMembers.some((node) => node.name === name));
   const isDestroying = cluster.journal?.isDestroying === true;
-  const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, isDestroying ? undefined : cluster.problem, seen.cloudProblem];
+  const problems = [
+    ...new Set(noMembers.map(({ problem }) => problem)),
+    ...losses,
+    isDestroying ? undefined : cluster.problem,
+    seen.cloudProblem,
+  ];
   const knownIds = new Set(cluster.nodes.map((node) => node.instanceId));
   const unexpectedMachines = others.filter((node) => !knownIds.has(node.instanceId));
   if (unexpectedMachines.length > 0 && cluster.activity === undefined) {

@@ -68,7 +68,10 @@ export function unreadable(request: Request, reply: RawReply, why: string, isTem
 
 function outcomeUnknown(request: Request, why: string): Refusal {
   const message = `Can't tell whether ${request.what} succeeded: ${why}. It is safe to try again, because the extension first checks what exists in the account.`;
-  return new Refusal(new ClusterError(message, { code: 'outcomeUnknown', remedy: 'tryAgain', cause: new Error(why) }), false);
+  return new Refusal(
+    new ClusterError(message, { code: 'outcomeUnknown', remedy: 'tryAgain', cause: new Error(why) }),
+    false,
+  );
 }
 
 /** Any status outside 2xx. `now` in milliseconds of the provider's time. */

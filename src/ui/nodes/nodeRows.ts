@@ -32,9 +32,11 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   const ready = nodes.filter((node) => describeCondition(cluster, node) === undefined).length;
   const counted = `${ready} of ${nodes.length} ready`;
   const isUnknown = nodes.every((node) => node.state === 'unreachable' || isUnchecked(cluster, node));
-  const summary = isUnknown ? 'unknown' : isStale(cluster)
-    ? `last known ${counted}`
-    : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} ${withoutQuorum === 1 ? 'lacks' : 'lack'} quorum`}`;
+  const summary = isUnknown
+    ? 'unknown'
+    : isStale(cluster)
+      ? `last known ${counted}`
+      : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} ${withoutQuorum === 1 ? 'lacks' : 'lack'} quorum`}`;
   return new Row({
     id: `${cluster.id}/nodes`,
     label: 'Nodes',

@@ -52,7 +52,8 @@ export function summarizeBriefly(healths: readonly UnitHealth[]): string {
   return running === 0 ? `${stale} of ${healths.length} not confirmed` : `${running} running, ${stale} not confirmed`;
 }
 
-const countOf = (healths: readonly UnitHealth[], health: UnitHealth): number => healths.filter((each) => each === health).length;
+const countOf = (healths: readonly UnitHealth[], health: UnitHealth): number =>
+  healths.filter((each) => each === health).length;
 
 export const countRunning = (healths: readonly UnitHealth[]): string =>
   `${countOf(healths, 'running')} of ${healths.length}`;
@@ -62,7 +63,8 @@ export function summarizeUnits(healths: readonly UnitHealth[]): string {
   const number = (health: UnitHealth): number => countOf(healths, health);
   const others = WORST_FIRST.filter((health) => health !== 'running' && number(health) > 0);
   const head = number('running') === 0 && number('stale') > 0 ? [] : [`${countRunning(healths)} running`];
-  return [...head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(
-    ', ',
-  );
+  return [
+    ...head,
+    ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`),
+  ].join(', ');
 }

@@ -20,6 +20,7 @@ import { observeTree } from '../observers/tree';
 import { deployGallery, observeUploads } from '../observers/uploads';
 import { observeVisitors } from '../observers/visitors';
 import { observeVoters } from '../observers/voters';
+import { observeWindow } from '../observers/window';
 import { waitForDatabase, withholdLog } from '../rig/database';
 import { readJournals } from '../rig/journals';
 import { containers, faults, nodesOf } from '../rig/nodes';
@@ -68,6 +69,7 @@ async function startObservers(cluster: OpenCluster, story: TestContext) {
     observeIsolation(cluster),
     observeInternalNames(cluster),
     observeUploads(cluster),
+    observeWindow(cluster),
     queue,
     ...(IS_LONG
       ? [observeAlerts(cluster, story), observeTree(cluster), observeRoutes(cluster), observeVoters(cluster)]

@@ -30,6 +30,9 @@ describe('The terminal of psql or valkey-cli', () => {
     const terminal = new Terminal();
     terminal.open(undefined);
 
-    await assert.rejects(terminal.run(() => Promise.reject(lost)), lost);
+    await assert.rejects(
+      terminal.run(() => Promise.reject(lost)),
+      lost,
+    );
   });
 });

@@ -13,7 +13,9 @@ const FOLDER = '/run/fleet/units';
 /** The results of the nodes that answer. Those that are off are not asked, because that would take long. */
 async function askNodes<T>(run: Run, ask: (node: NodeConnection) => Promise<T>): Promise<{ name: string; value: T }[]> {
   const off = (await readMachines(run).catch(() => [])).filter(({ status }) => status === 'off');
-  const scope = run.journal.data.nodes.flatMap(({ name, instanceId }) => (off.some(({ id }) => id === instanceId) ? [] : name));
+  const scope = run.journal.data.nodes.flatMap(({ name, instanceId }) =>
+    off.some(({ id }) => id === instanceId) ? [] : name,
+  );
   return (await onEachNode({ ...run, scope }, ask)).filter((outcome) => 'value' in outcome);
 }
 

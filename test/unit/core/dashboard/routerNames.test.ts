@@ -15,7 +15,10 @@ describe('The routers in a stored history', () => {
     const { targets } = describeHistory(cluster, samples, {}, 200_000);
     assert.deepEqual(
       targets.map(({ name, periods }) => [name, periods.length]),
-      [['Router 3', 2], ['Router on deis-1', 1]],
+      [
+        ['Router 3', 2],
+        ['Router on deis-1', 1],
+      ],
     );
   });
 

@@ -71,16 +71,30 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
 
 describe('The report of a fault drill', () => {
   for (const [second, address, got, words] of [
-    [101, ON, 'noPage', /11 requests got no page within 10 s from deis-3, most likely .* processes on deis-4\.\s+\*\*What would help:.*Scale App/],
+    [
+      101,
+      ON,
+      'noPage',
+      /11 requests got no page within 10 s from deis-3, most likely .* processes on deis-4\.\s+\*\*What would help:.*Scale App/,
+    ],
     [101, OFF, 'noConnection', /11 requests went to deis-2, which had been powered off\./],
-    [210, ON, 502, /11 requests got the status 502 from deis-3 while the nodes were coming back\.\s+\*\*What would help/],
+    [
+      210,
+      ON,
+      502,
+      /11 requests got the status 502 from deis-3 while the nodes were coming back\.\s+\*\*What would help/,
+    ],
   ] as const)
     it(`A gap gets its cause if the requests have ended with ${got}`, () => {
       const web = probe((each) => each < second || each > second + 10).map((sample) =>
         sample.isAnswered ? sample : { ...sample, miss: { address, got } },
       );
       const measured = measure(web, 'shop');
-      const processes = [3, 4].map((node) => ({ ...unit(`shop_v2.web.${node}.service`, node), isWeb: true, app: 'shop' }));
+      const processes = [3, 4].map((node) => ({
+        ...unit(`shop_v2.web.${node}.service`, node),
+        isWeb: true,
+        app: 'shop',
+      }));
       const placement = { ...measured.placement, before: processes };
 
       assert.match(createReport({ ...measured, placement }, 'deis', SPEC).markdown, words);

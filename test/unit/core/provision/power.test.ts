@@ -80,7 +80,10 @@ describe('Power commands', () => {
     harness.world.cloud.fail('actOnMachine', 'outcomeUnknown', { times: 100 });
 
     for (const verb of ['power_off', 'reboot'] as const)
-      await assert.rejects(operator.nodes.power(id, 'deis-2', verb, context()), /The fake cloud failed at actOnMachine/);
+      await assert.rejects(
+        operator.nodes.power(id, 'deis-2', verb, context()),
+        /The fake cloud failed at actOnMachine/,
+      );
   });
 
   it('A reboot whose request was lost is requested again', async () => {

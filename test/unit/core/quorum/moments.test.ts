@@ -77,13 +77,22 @@ describe('The time of a line in the timeline', () => {
     const after = { ...lost, nodes };
     const before = { scene: { ...after, isHeld: true }, lines: [], comparedAt: NOW - 7 * MINUTE };
     const dateLoss = async (watched: Watched): Promise<unknown> => {
-      const { lines } = await describeChanges(run, { before, after, changes: [{ kind: 'quorum', isHeld: false }], watched });
+      const { lines } = await describeChanges(run, {
+        before,
+        after,
+        changes: [{ kind: 'quorum', isHeld: false }],
+        watched,
+      });
       return lines.map(({ at, isExact }) => [at, isExact]);
     };
 
     assert.deepEqual(await dateLoss(WATCHED), [[NOW - 8 * MINUTE, true]]);
     assert.deepEqual(await dateLoss({ since: Infinity, quorumSince: Infinity }), [[NOW, false]]);
-    assert.deepEqual(await dateLoss({ ...WATCHED, quorumSince: NOW - MINUTE }), [[NOW, false]], 'quorum was back since');
+    assert.deepEqual(
+      await dateLoss({ ...WATCHED, quorumSince: NOW - MINUTE }),
+      [[NOW, false]],
+      'quorum was back since',
+    );
   });
 
   it('A node that crashes does not get the time of its earlier power-off', async () => {

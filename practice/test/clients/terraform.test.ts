@@ -139,6 +139,8 @@ describe('Terraform against the practice cloud', { skip, ...SUITE_LIMIT }, () =>
   };
 
   it('Terraform applies a key, a tag, a firewall, a domain and five droplets with user data', async () => {
+    // This version of the provider does not wait until a new key can be used.
+    await succeed('apply', '-auto-approve', '-input=false', '-target=digitalocean_ssh_key.deis');
     await succeed('apply', '-auto-approve', '-input=false');
     const made = await droplets();
     const { json } = await practice.call('GET', '/v2/domains/example.com/records?type=A');

@@ -34,7 +34,8 @@ export const machinesStep = (spec: ClusterSpec, setup: Pick<PlatformSetup, 'user
       const pause = waitForNewKey(run);
       for (;;) {
         try {
-          return await create(run, names, userData);
+          await create(run, names, userData);
+          return;
         } catch (error) {
           if (!isAboutNewKey(error) || !(await pause())) throw error;
         }

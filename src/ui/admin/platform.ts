@@ -81,14 +81,20 @@ export function platformCommand(verb: Verb): Command {
     const core = await operator.get();
     const run = (): Promise<void> =>
       withProgress(`${texts.progress} of ${name}`, (context) => core.installation.run(id, verb, context), verb);
-    if (call.by === 'program') return await run();
+    if (call.by === 'program') {
+      await run();
+      return;
+    }
     const state = stateOf(await readAgain(operator, found.cluster));
     const needless = state && texts.needless[state];
     if (texts.confirmation === undefined || needless === undefined) {
       if (!(await isConfirmed(texts, name))) return;
       // Also on a platform that runs: a start that the user has typed has registered no administrator.
       await run();
-      if (texts.confirmation !== undefined) return tell(call, `${name}: ${texts.done}`);
+      if (texts.confirmation !== undefined) {
+        tell(call, `${name}: ${texts.done}`);
+        return;
+      }
     }
     void tellNextStep(operator.find(id), `${name}: ${needless ?? texts.done}`);
   };

@@ -92,10 +92,10 @@ async function askForExtent({
   guideSteps = [],
   problem,
 }: ClusterSnapshot): Promise<'steps' | 'setup' | undefined> {
-  const [all, onlyNodes] = ['Do Remaining Steps', 'Resume Without the Steps'];
+  const all = 'Do Remaining Steps';
   const titles = guideSteps.filter(({ isDone }) => !isDone).map(({ id }) => GUIDE_STEPS[id].title);
   const detail = `${titles.length === 0 ? '' : `What remains: ${joinNames(titles, titles.length)}. `}The last step closes registration and opens the router ports.`;
-  const buttons = problem === undefined ? [all] : [all, onlyNodes];
+  const buttons = problem === undefined ? [all] : [all, 'Resume Without the Steps'];
   const chosen = await showWarning(`Do the remaining steps of ${name}?`, { modal: true, detail }, ...buttons);
   return chosen === undefined ? undefined : chosen === all ? 'steps' : 'setup';
 }

@@ -38,7 +38,10 @@ function findAdvice(cluster: ClusterSnapshot): Advice | undefined {
 /** Reports a result, and offers the step that follows. Don't await it: a notification may stay open for hours. */
 export async function tellNextStep(cluster: ClusterSnapshot | undefined, result: string): Promise<void> {
   const advice = cluster && findAdvice(cluster);
-  if (cluster === undefined || advice === undefined) return void (await showInfo(result));
+  if (cluster === undefined || advice === undefined) {
+    await showInfo(result);
+    return;
+  }
   const { title, remedy } = advice.command;
   if ((await showInfo(`${result} ${advice.sentence}`, title)) === title)
     await runRemedy(remedy, new Target(cluster.id));

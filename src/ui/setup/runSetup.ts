@@ -99,7 +99,8 @@ function revealWhenCreated({ operator, tree, log }: Services, find: FindCluster)
 async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): Promise<void> {
   if (cluster.guideSteps !== undefined) {
     const result = `${cluster.name} is up: ${count(machinesOf(cluster).length, 'node')} with etcd and fleet.`;
-    return await tellNextStep(cluster, [result, cluster.problem].filter((each) => each !== undefined).join(' '));
+    await tellNextStep(cluster, [result, cluster.problem].filter((each) => each !== undefined).join(' '));
+    return;
   }
   const show = cluster.problem === undefined ? showInfo : showWarning;
   const hasNoBuilder = cluster.units.some(({ unavailable }) => unavailable !== undefined);

@@ -89,7 +89,8 @@ export const unitCommand =
     if (call.by === 'user' && verb !== 'restart') {
       await withProgress(`Checking ${unit}`, () => core.refresh(cluster.id));
       if (isNeedless(services.operator.find(cluster.id) ?? cluster, unit, verb)) {
-        return tell(call, `${unit} is already ${verb === 'start' ? 'running' : 'stopped'}.`);
+        tell(call, `${unit} is already ${verb === 'start' ? 'running' : 'stopped'}.`);
+        return;
       }
       if (verb === 'stop' && !(await isStopConfirmed(unit))) return;
     }

@@ -181,7 +181,10 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
     ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
     ...(rules.of(ignoreName).isIgnored ? [sentName] : []),
   ];
-  return await describePacked({ folder, ignoreName, ignored }, entries);
+  const lines = (ignoreFile?.text ?? '').split(/[\r\n]/).map((line) => line.trim());
+  const last = lines.slice(lines.findLastIndex((line) => /^[^!#]/.test(line)) + 1);
+  const broughtBack = last.flatMap((line) => (line.startsWith('!') ? line.slice(1) : []));
+  return await describePacked({ folder, ignoreName, ignored, broughtBack }, entries);
 }
 
 /** A name without a text is left out. */
@@ -193,10 +196,10 @@ const withTexts = (entries: readonly ArchiveEntry[], texts: ReadonlyMap<string, 
   });
 
 async function describePacked(
-  facts: { readonly folder: string; readonly ignoreName: string; readonly ignored: readonly string[] },
+  facts: { readonly folder: string; readonly ignoreName: string } & Pick<PackedFolder, 'ignored' | 'broughtBack'>,
   entries: readonly ArchiveEntry[],
 ): Promise<PackedFolder> {
-  const { folder, ignoreName, ignored } = facts;
+  const { folder, ignoreName, ignored, broughtBack } = facts;
   const files = new Set(entries.filter(({ type }) => type !== 'directory').map(({ name }) => name));
   const bytes = await checkLimits(folder, [...files], ignoreName);
   if (entries.length > MAX_ENTRIES) {
@@ -209,6 +212,7 @@ async function describePacked(
     bytes,
     names: entries.map(({ name }) => name),
     ignored,
+    broughtBack,
     isFolder: (name) => !files.has(name),
     replacing: (texts) => describePacked(facts, withTexts(entries, texts)),
     findDatabases: () => findDatabases(entries),

@@ -15,7 +15,7 @@ import { findSource } from './flow/shared/findSource';
 import { describeDraftForProgram } from './flow/plan/forProgram';
 import { readingOnce } from './flow/readOnce';
 import { readDrafts } from './flow/plan/readDrafts';
-import { readEnvValues } from './guess/plan/read/envValues';
+import { readEnvValues } from './env/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
 import type { WindowsScripts } from '../model/deployFailure';

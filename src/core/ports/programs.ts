@@ -10,6 +10,8 @@ export interface PackedFolder {
   readonly names: readonly string[];
   /** `Dockerfile` and `.dockerignore`, if they are sent although `.dockerignore` names them. */
   readonly ignored: readonly string[];
+  /** The paths of the lines such as `!PATH` with which `.dockerignore` ends. */
+  readonly broughtBack: readonly string[];
   isFolder(name: string): boolean;
   /** The same folder with these texts in place of its files. A name without a text is left out. */
   replacing(texts: ReadonlyMap<string, string | undefined>): Promise<PackedFolder>;

@@ -12,6 +12,7 @@ import {
 import { APP_FILE } from '../../core/model/appFile';
 import type { AppRules } from '../../core/model/appRules';
 import { isPublicName } from '../../core/model/buildValues';
+import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
@@ -45,7 +46,7 @@ function askForSecret(
   });
 }
 
-/** The apps of a file get the same answer for the same name. Undefined: cancelled. */
+/** Undefined: cancelled. */
 async function askForSecrets(
   rules: AppRules,
   secrets: readonly OpenSecret[],
@@ -56,20 +57,27 @@ async function askForSecrets(
     values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));
   for (const { app, name, value, withheld } of offered) if (withheld === undefined) give(app, name, value);
   const examples = offered.filter(({ withheld, isAsked }) => withheld === 'example' && !isAsked);
-  const answers = new Map<string, string>();
   for (const secret of [...secrets, ...examples.map((each) => ({ ...each, isOptional: true, canGenerate: false }))]) {
     const { app, name } = secret;
     if (values.get(app)?.has(name) === true) continue;
     const own = offered.find((each) => each.app === app && each.name === name);
-    const text = answers.get(name) ?? (await askForSecret(rules, secret, own));
+    const text = await askForSecret(rules, secret, own);
     if (text === undefined) return undefined;
-    answers.set(name, text);
     if (text !== '') give(app, name, text);
   }
   return values;
 }
 
-function describeOffer(button: string, { values }: OwnChoice): string {
+/** Names the first line that can't be sent as it was meant. */
+function findProblem({ values }: OwnChoice): string | undefined {
+  const { source, problem } = values.find((each) => each.problem !== undefined) ?? {};
+  return problem && `${source ?? ''} can't be sent as it is. ${problem}`;
+}
+
+function describeOffer(button: string, choice: OwnChoice): string {
+  const { values } = choice;
+  const problem = findProblem(choice);
+  if (problem !== undefined) return `"${button}" deploys nothing yet, because ${problem}`;
   const [sent, examples, switches] = [undefined, 'example', 'development'].map((why) =>
     describeSources(
       values.flatMap(({ name, source, withheld }) => (withheld === why ? [[name, source] as const] : [])),
@@ -144,9 +152,12 @@ export async function askToApply<Other extends string>(
   const other = others.find((each) => each === answer);
   if (other !== undefined) return other;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
+  const chosen = withOwn.get(answer);
+  const problem = chosen && findProblem(chosen);
+  if (problem !== undefined) throw invalidInput(`Nothing was deployed, because ${problem}`);
   const keepsOwn = canKeep && answer !== apply;
   const open = secrets.filter(({ wasRemoved = false }) => !(keepsOwn && wasRemoved));
-  const values = await askForSecrets(rules, open, withOwn.get(answer)?.values ?? []);
+  const values = await askForSecrets(rules, open, chosen?.values ?? []);
   return values && { choice: keepsOwn ? 'keepsOwn' : 'accepted', values };
 }
 

@@ -37,6 +37,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     'dockerfile',
     'plan',
     'subfolders',
+    'dropEnvFile',
   );
   if (args.has('subfolders') && !args.boolean('plan', false))
     throw invalidInput('"subfolders" can only be used with "plan".');

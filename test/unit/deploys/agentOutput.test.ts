@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { AgentError } from '../../../src/agent/errors';
-import { readEnvValues } from '../../../src/core/deploy/guess/plan/read/envValues';
+import { readEnvValues } from '../../../src/core/deploy/env/envValues';
 import type { FolderReader } from '../../../src/core/ports/programs';
 import { destroyApp } from '../../../src/ui/apps/commands';
 import { stuckFolders } from '../../../src/ui/calls/stuck';

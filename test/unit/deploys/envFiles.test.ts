@@ -23,6 +23,29 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
       assert.deepEqual(values, { ADMIN_PASSWORD: 'typed', COLOUR: 'red' });
     });
 
+    it('ask for a copy under any name that logs hide, even if the example has a mistake', async (t) => {
+      const own = 'JWT_SECRET_ADMIN=a1\nPASSWORD_ADMIN=a2\nADMIN_PIN=1234\nCOLOUR=red\n';
+      const files = { ...file, '.env.example': `${own}fill in the rest`, '.env': own };
+      const { values } = await deploy(t, files, ({ kind, choices }) =>
+        kind === 'input' ? 'typed' : choices.find((each) => each.endsWith('with .env')),
+      );
+      const { JWT_SECRET_ADMIN: generated = '', ...others } = values;
+      assert.match(generated, /^(?:typed|[\da-f]{64})$/);
+      assert.deepEqual(others, { PASSWORD_ADMIN: 'typed', ADMIN_PIN: 'typed', COLOUR: 'red' });
+    });
+
+    it('arrive as they were meant, or are refused with their line', async (t) => {
+      const own = { '.env': 'NAME=`Ada\'s`\nCHAT={"room": "orders #5"}', '.env.local': 'FROM="${NAME} shop"' };
+      const { values } = await deploy(t, { ...file, ...own }, answering('with .env.local'));
+      assert.deepEqual(values, { NAME: "Ada's", CHAT: '{"room": "orders #5"}', FROM: "Ada's shop" });
+      for (const line of ['Mail:Host=smtp.example.com', 'TITLE=Room #5', 'FROM=${NAME}', 'A="open']) {
+        const { cluster, computer } = await open(t, { Dockerfile, ...file, '.env': `COLOUR=red\n${line}` });
+        const shown = await computer.deploy('', answering('with .env'));
+        assert.match(textOf(shown, 'error'), /\.env can't be sent as it is\. Line 2 /, line);
+        assert.deepEqual(cluster.records, []);
+      }
+    });
+
     it('leave out a switch for development and an address on this computer', async (t) => {
       const files = {
         ...file,
@@ -84,6 +107,14 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
   });
 
 describe('The values that a deis.jsonc asks for', () => {
+  it('are typed for each app', async (t) => {
+    const app = { env: { MONGO_URI: ASK } };
+    const file = JSON.stringify({ apps: { site: app, blog: { ...app, folder: 'blog' } } });
+    const { computer } = await open(t, { Dockerfile, 'blog/Dockerfile': Dockerfile, 'deis.jsonc': file });
+    await computer.deploy('', ({ kind, text }) => (kind === 'input' ? text.split(' ')[2] : 'Deploy'));
+    for (const name of ['shop', 'shop-blog']) assert.deepEqual(await computer.readConfig(name), { MONGO_URI: name });
+  });
+
   it('are typed if .env has only a copy of the example, or a switch for development', async (t) => {
     const files = {
       ...fileWith({ ADMIN_PASSWORD: ASK, DEBUG: ASK, PAY_KEY: ASK }),

@@ -136,6 +136,37 @@ describe('deis_deploy with a value that the file asks for', () => {
     assert.equal(cluster.running('shop')?.env['STRIPE_KEY'], SECRET);
   });
 
+  it('asks for each app, although two of them have the same name', async (t) => {
+    const app = { env: { MONGO_URI: { ask: true } } };
+    const file = JSON.stringify({ apps: { site: app, blog: { ...app, folder: 'blog' } } });
+    const { computer, useTool } = await openEditor(t, {
+      Dockerfile,
+      'blog/Dockerfile': Dockerfile,
+      'deis.jsonc': file,
+    });
+    await useTool('deis_deploy', {}, ({ text }) => (text.includes('shop-blog') ? 'of-blog' : 'of-shop'));
+    assert.deepEqual(await computer.readConfig('shop'), { MONGO_URI: 'of-shop' });
+    assert.deepEqual(await computer.readConfig('shop-blog'), { MONGO_URI: 'of-blog' });
+  });
+
+  for (const [which, file, filler, expected] of [
+    ['deep in the folder', 'a/b/c/d/e/f/.env', '', /got \[hidden\]/],
+    ['too large to read', '.env', '#'.repeat(1_100_000), /All output is withheld/],
+  ] as const)
+    it(`shows no value of a .env file that is ${which}`, async (t) => {
+      const { cluster, useTool } = await openEditor(t, {
+        Dockerfile,
+        ...fileWith({}),
+        [file]: `A=${SECRET}\n${filler}`,
+      });
+      cluster.before('prepareArchive', () =>
+        Promise.reject(new AgentError('buildFailed', 'It ended.', [`got ${SECRET}`])),
+      );
+      const { text } = await useTool('deis_deploy');
+      assert.match(text, expected);
+      assert.ok(!text.includes(SECRET));
+    });
+
   it('stops without an answer, and opens no box outside a chat', async (t) => {
     const { cluster, useTool } = await openEditor(t, files);
     for (const user of [answering(), answering('')])

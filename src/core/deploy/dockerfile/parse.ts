@@ -160,6 +160,8 @@ export function findProblem(instructions: readonly Instruction[]): DockerfilePro
     const damage = describeDamage([text, ...hereDocuments.flatMap(({ lines }) => lines)].join('\n'));
     if (damage !== undefined) return { line, message: `it ${damage}` };
   }
+  if (first.text.includes('\r'))
+    return { line: first.line, message: 'it ends with CR alone. Save the file with LF line endings' };
   if (first.name !== 'FROM') return { line: first.line, message: 'the first instruction must be FROM' };
   for (const { line, hereDocuments } of instructions) {
     const open = hereDocuments.find(({ lines }) => lines.length === 0);

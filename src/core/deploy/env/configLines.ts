@@ -3,8 +3,10 @@
  * line that programs read in different ways is therefore refused.
  */
 import type { AppRules } from '../../model/appRules';
+import { messageOf } from '../../model/errors';
 import { parseEnvFile, PLAIN_DOLLAR, type EnvLine } from '../../parse/envFile';
 import { describeDamage } from '../../parse/text';
+import type { FolderReader } from '../../ports/programs';
 
 export type ValueRules = Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>;
 
@@ -122,6 +124,19 @@ export function readConfigLines(
   }
   return { lines };
 }
+
+/** The same for a file of the folder. One that is missing has no lines. */
+export const readConfigFile = (
+  folders: FolderReader,
+  rules: ValueRules,
+  folder: string,
+  file: string,
+  earlier: ReadonlyMap<string, string>,
+): Promise<ReturnType<typeof readConfigLines>> =>
+  folders.readText(folder, file).then(
+    (text) => readConfigLines(rules, text ?? '', earlier),
+    (error: unknown) => ({ problem: messageOf(error) }),
+  );
 
 export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
 

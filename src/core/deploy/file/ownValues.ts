@@ -1,13 +1,20 @@
 /** The values of the .env files that a deploy with the file offers to send. */
+import path from 'node:path';
+import type { NamedValue } from '../../hiding/hideValues';
+import { APP_LIMITS } from '../../model/appRules';
 import { isPublicName } from '../../model/buildValues';
 import { variableOf } from '../../model/databaseNames';
 import { messageOf } from '../../model/errors';
+import { checkConfigKey, lengthProblem } from '../../model/nameRules';
+import { asPlace } from '../../model/origin';
 import { REDIS_VARIABLE } from '../../model/redis';
 import type { FolderReader } from '../../ports/programs';
 import { openImage } from '../dockerfile/inImage';
 import { withStage } from '../dockerfile/stages';
 import { isDebugSwitch, distinctChoices, isOnlyExample, isReadWith, pointsToThisComputer } from '../env/ownRules';
-import { EXAMPLE_FILE, readValues } from '../env/readValues';
+import { readConfigFile, readConfigLines, type ValueRules } from '../env/configLines';
+import { valuesIn } from '../env/envValues';
+import { EXAMPLE_FILE } from '../env/readValues';
 import { readDockerfile } from '../source/origin';
 import { ENV_FILES } from '../source/publicValues';
 import { buildOf, type NamedApp } from './appFile';
@@ -23,6 +30,8 @@ export interface OwnValue {
   readonly isAsked: boolean;
   /** Why it is not sent. */
   readonly withheld: 'example' | 'development' | undefined;
+  /** Its line, or its whole file, can't be read as it was meant. Nothing is sent with a choice that has such a value. */
+  readonly problem?: string | undefined;
 }
 
 export interface OwnChoice {
@@ -39,56 +48,84 @@ interface Receiver {
   readonly draft: { readonly dockerfile: string } | undefined;
 }
 
+type Warn = (text: string) => void;
+
+/** There may be no cluster yet. It checks the values against its own rules when they are sent. */
+const RULES: ValueRules = {
+  configKeyProblem: (name) => checkConfigKey(name, APP_LIMITS.configKey),
+  configValueProblem: (value, name = '') => lengthProblem(name, value, APP_LIMITS.configValue),
+};
+
 /** What the file says comes first. Only a new app that is built from the folder gets the names that the file does not have. */
 function isFree({ declared: app, live }: Receiver, name: string): boolean {
   const provided = ['PORT', ...databasesOf(app).map(variableOf), ...(app.redis === true ? [REDIS_VARIABLE] : [])];
   return !live.isReleased && app.image === undefined && !Object.hasOwn(app.env ?? {}, name) && !provided.includes(name);
 }
 
-/** A later one wins: those of the app's own folder come after those beside the file. */
-async function readOwnValues(folders: FolderReader, top: string, receiver: Receiver, warn: (text: string) => void) {
-  const { declared, live, secrets, draft } = receiver;
-  async function read(file: string): Promise<Map<string, string>> {
-    try {
-      return readValues(file, (await folders.readText(top, file)) ?? '');
-    } catch (error) {
-      warn(`${messageOf(error)} So the values of ${file} are not used.`);
-      return new Map();
+/** The values of the example files, also of one with a mistake. */
+async function readExamples(folders: FolderReader, top: string, places: readonly string[], warn: Warn) {
+  const values: NamedValue[] = [];
+  for (const place of places)
+    for (const file of (await folders.list(top, place || '.')).filter((name) => EXAMPLE_FILE.test(name))) {
+      const text = (await folders.readText(top, place + file).catch((error: unknown) => warn(messageOf(error)))) ?? '';
+      const filledIn = readConfigLines(RULES, text);
+      values.push(...valuesIn(text));
+      for (const [name, { value }] of 'lines' in filledIn ? filledIn.lines : []) values.push([name, value]);
     }
-  }
+  return values;
+}
+
+/** A later one wins: those of the app's own folder come after those beside the file. */
+async function readOwnValues(folders: FolderReader, top: string, receiver: Receiver, warn: Warn) {
+  const { declared, live, secrets, draft } = receiver;
   const build = buildOf(declared);
   const places = [...new Set(['', build?.place ?? ''])];
-  const examples: Map<string, string>[] = [];
-  for (const place of places)
-    for (const name of await folders.list(top, place || '.'))
-      if (EXAMPLE_FILE.test(name)) examples.push(await read(place + name));
+  const examples = await readExamples(folders, top, places, warn);
   const dockerfile = draft?.dockerfile ?? (build && (await readDockerfile(folders, top, build))) ?? '';
   const { isStatic } = openImage(withStage(dockerfile, build?.stage));
 
   const values: OwnValue[] = [];
-  for (const place of places)
-    for (const source of ENV_FILES.map((file) => place + file))
-      for (const [name, value] of await read(source)) {
-        const isAsked = secrets.some((each) => each.name === name && each.wasRemoved !== true);
-        if (Object.hasOwn(live.config, name) || !(isAsked || isFree(receiver, name))) continue;
-        // The build reads these files by itself, and a value of the app would outrank their later edits.
-        const isOfBuild = isStatic && isPublicName(name) && place === build?.place && !isAsked;
-        const isExample = [new Map<string, string>(), ...examples].some((each) =>
-          isOnlyExample(name, value, each.get(name)),
-        );
-        const withheld = isExample ? 'example' : isDebugSwitch(name, value) ? 'development' : undefined;
-        values.push({ app: declared.name, name, value: isOfBuild ? '' : value, source, isAsked, withheld });
-      }
+  const known = new Map<string, string>();
+  for (const source of places.flatMap((place) => ENV_FILES.map((file) => place + file))) {
+    const read = await readConfigFile(folders, RULES, top, source, known);
+    const ofFile = { app: declared.name, source };
+    if ('problem' in read)
+      values.push({ ...ofFile, name: source, value: '', isAsked: false, withheld: undefined, problem: read.problem });
+    for (const [name, { value, problem }] of 'lines' in read ? read.lines : []) {
+      if (problem === undefined) known.set(name, value);
+      const isAsked = secrets.some((each) => each.name === name && each.wasRemoved !== true);
+      if (Object.hasOwn(live.config, name) || !(isAsked || isFree(receiver, name))) continue;
+      // The build reads these files by itself, and a value of the app would outrank their later edits.
+      const isOfBuild =
+        isStatic && isPublicName(name) && asPlace(path.posix.dirname(source)) === build?.place && !isAsked;
+      const example = examples.find((each) => each[0] === name && each[1] === value)?.[1];
+      const withheld = isOnlyExample(name, value, example)
+        ? 'example'
+        : isDebugSwitch(name, value)
+          ? 'development'
+          : undefined;
+      const isSent = withheld === undefined && !isOfBuild && value !== '' && !pointsToThisComputer(name, value);
+      values.push({
+        ...ofFile,
+        name,
+        value: isOfBuild ? '' : value,
+        isAsked,
+        withheld,
+        problem: isSent ? problem : undefined,
+      });
+    }
+  }
   return values;
 }
 
-const isUsable = ({ name, value }: OwnValue): boolean => value !== '' && !pointsToThisComputer(name, value);
+const isUsable = ({ name, value, problem }: OwnValue): boolean =>
+  problem !== undefined || (value !== '' && !pointsToThisComputer(name, value));
 
 export async function offerOwnValues(
   folders: FolderReader,
   top: string,
   receivers: readonly Receiver[],
-  warn: (text: string) => void,
+  warn: Warn,
 ): Promise<OwnChoice[]> {
   const all: OwnValue[] = [];
   for (const receiver of receivers.filter(({ live, secrets }) => !live.isReleased || secrets.length > 0))

@@ -21,7 +21,7 @@ export class RunningDeploys {
 
   /** @throws ClusterError locked */
   async run<T>(
-    { parts, questions }: Flow,
+    { parts, questions, workspace }: Flow,
     { request: { cluster }, apps, written }: Deployment,
     context: DeployContext,
     work: (rollout: Rollout) => Promise<T>,
@@ -37,12 +37,20 @@ export class RunningDeploys {
       parts.changed();
       return await parts.operations.beside(cluster.id, context.signal, async (signal) => {
         const run = await parts.runner.open(cluster.id, signal);
-        const questionsOf = (app: string) => questions.duringRollout({ cluster, app });
+        const keyOf = (app: string): string => `withoutEnvFiles/${cluster.id}/${app}`;
+        const questionsOf = (app: string) => ({
+          ...questions.duringRollout({ cluster, app }),
+          hasLeftEnvFiles: workspace?.get(keyOf(app)) === true,
+        });
         const rollout = await Rollout.begin({ parts, run, apps, written, context, questionsOf });
         running.rollout = rollout;
-        return await work(rollout).catch(async (error: unknown) => {
+        try {
+          return await work(rollout);
+        } catch (error) {
           throw await rollout.explain(error);
-        });
+        } finally {
+          if (rollout.isReleased) for (const app of running.apps) await workspace?.update(keyOf(app), true);
+        }
       });
     } finally {
       this.#running.delete(running);

@@ -24,16 +24,18 @@ export interface WithoutIgnored {
 const withParents = (name: string): string[] =>
   name.split('/').map((_, end, parts) => parts.slice(0, end + 1).join('/'));
 
-/** Whether a COPY names the path. A wildcard or a variable names only .env files, as in `.env*` or `.env.$STAGE`. */
-function namedBy(instructions: readonly Instruction[]): (name: string) => boolean {
-  const sources = readStages(instructions)
+/** The paths that the COPY instructions name. Among wildcards and variables, only those count that spell .env, as `.env*` does. */
+const listCopied = (instructions: readonly Instruction[]): string[] =>
+  readStages(instructions)
     .flatMap((stage) => stage.instructions.flatMap((step) => sourcesOf(step, (word) => stage.expand(word))))
-    .map((source) => path.posix.resolve('/', source).slice(1));
-  const patterns = sources
-    .filter((source) => /\.en[v[][^/]*$/.test(source))
-    .map((source) => source.replaceAll(/\[(.)\]/g, '$1').split(/(?:[*?]|\$\{[^}]*\}|\$\w+)+/))
+    .filter((source) => !/[*?$]/.test(source) || /\.en[v[][^/]*$/.test(source));
+
+function matching(paths: readonly string[]): (name: string) => boolean {
+  const patterns = paths
+    .map((each) => path.posix.resolve('/', each).slice(1))
+    .map((each) => each.replaceAll(/\[(.)\]/g, '$1').split(/(?:[*?]|\$\{[^}]*\}|\$\w+)+/))
     .map((parts) => new RegExp(`^${parts.map((part) => part.replaceAll(/\W/g, '\\$&')).join('[^/]*')}$`));
-  return (name) => sources.includes(name) || patterns.some((pattern) => pattern.test(name));
+  return (name) => patterns.some((pattern) => pattern.test(name));
 }
 
 /**
@@ -58,8 +60,10 @@ export async function withoutIgnoredFiles(
   signal: AbortSignal,
 ): Promise<WithoutIgnored> {
   const site = findGeneratedSite(instructions);
-  const isNamed = namedBy(instructions);
-  const candidates = packed.names.filter((name) => isEnvFile(name) && !packed.isFolder(name) && !isNamed(name));
+  const copied = listCopied(instructions);
+  const isCopied = matching(copied);
+  const isNamed = matching([...copied, ...packed.broughtBack]);
+  const candidates = packed.names.filter((name) => isEnvFile(name) && !packed.isFolder(name) && !isCopied(name));
   if (site === undefined && candidates.length === 0) return { packed, envFiles: [], notes: [] };
 
   // A name at the top tells whether git ignores a file wherever it is, or only with the folder of a build.
@@ -80,9 +84,10 @@ export async function withoutIgnoredFiles(
   const isKept = (name: string): boolean =>
     /^(?:Dockerfile)?(?:\.dockerignore)?$/.test(name) ||
     NEEDED.test(name) ||
-    (isBuilt && name.startsWith(site.root ?? '')
-      ? packed.isFolder(name) || BUILT_FILES.test(name) || !ignored.has(path.posix.basename(name))
-      : withParents(name).some((each) => isNamed(each) && isIgnored(each)));
+    withParents(name).some((each) => isNamed(each) && isIgnored(each) && (!isBuilt || `${each}/` !== site.root)) ||
+    (isBuilt &&
+      name.startsWith(site.root ?? '') &&
+      (packed.isFolder(name) || BUILT_FILES.test(name) || !ignored.has(path.posix.basename(name))));
   const unpublished = site === undefined ? [] : packed.names.filter((name) => isIgnored(name) && !isKept(name));
 
   const contents = new Map<string, string | undefined>(unpublished.map((name) => [name, undefined]));
@@ -96,7 +101,7 @@ export async function withoutIgnoredFiles(
       envFiles.length > 0 &&
         `Git ignores ${joinNames(envFiles)}, so the build gets only the public values, such as VITE_*. Set the others with Set App Configuration. To send a whole file, name it in a COPY.`,
       others.length > 0 &&
-        `Git ignores ${joinNames(others)}, so the site is built without that. To publish a file, commit it or name it in a COPY.`,
+        `Git ignores ${joinNames(others)}, so the site is built without that. To publish a file, commit it, or add !PATH as the last line of .dockerignore.`,
     ].filter((note) => note !== false),
   };
 }

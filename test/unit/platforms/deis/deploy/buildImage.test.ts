@@ -81,6 +81,7 @@ describe('A build on a node', () => {
       bytes: 1,
       names: [],
       ignored: [],
+      broughtBack: [],
       isFolder: () => false,
       replacing: () => assert.fail('Nothing is replaced.'),
       findDatabases: () => Promise.resolve([]),

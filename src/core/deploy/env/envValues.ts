@@ -1,20 +1,14 @@
 /** Reads the values of a folder's .env files, so that they can be hidden. */
-import type { NamedValue } from '../../../../hiding/hideValues';
-import { parseEnvFile } from '../../../../parse/envFile';
-import type { FolderReader } from '../../../../ports/programs';
-import { openProject } from '../../facts/project';
-import { walk } from '../../../source/walk';
-import { EXAMPLE_FILE } from '../../../env/readValues';
+import type { NamedValue } from '../../hiding/hideValues';
+import { parseEnvFile } from '../../parse/envFile';
+import type { FolderReader } from '../../ports/programs';
+import { walk } from '../source/walk';
+import { HAS_NO_ENV_FILES, isEnvFile } from './envFileNames';
 
-const LIMITS = { folders: 20_000, depth: 4 };
-const ENV_FILE = /^\.env(?:rc$|$|[._-])|\.env$/i;
-/** Django projects from cookiecutter have files such as .envs/.production/.postgres. */
-const IN_ENV_FOLDER = /(?:^|\/)\.envs\//;
-/** These folders have the history and installed packages. */
-const HAS_NONE = /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$/;
+const LIMITS = { folders: 20_000 };
 
 /** A build may print the whole file, so it also takes a value that is a comment, or that a later line replaces. */
-function valuesIn(text: string): NamedValue[] {
+export function valuesIn(text: string): NamedValue[] {
   const whole = parseEnvFile(text, { skipsBareNames: true });
   const ofLine = (line: string): NamedValue[] => {
     const setting = line.replace(/^[#\s]+/, '');
@@ -34,18 +28,21 @@ interface EnvValues {
 
 /** An example file is left out, because its values are ordinary words. */
 export async function readEnvValues(folders: FolderReader, folder: string): Promise<EnvValues> {
-  const project = await openProject(folders, folder);
   const values: NamedValue[][] = [];
-  // The walk gets only folders, so that no number of files can use up its limit.
+  const unreadable: string[] = [];
+  // The walk gets only folders, so that no number of files can use up its limit. No build gets a subfolder that can't be listed.
   async function list(parent: string): Promise<string[]> {
-    for (const name of await project.list(parent))
-      if ((ENV_FILE.test(name) || IN_ENV_FOLDER.test(parent)) && !EXAMPLE_FILE.test(name))
-        values.push(valuesIn(await project.read(parent + name)));
+    const names = await folders.list(folder, parent).catch(() => []);
+    for (const file of names.map((name) => parent + name).filter(isEnvFile))
+      await folders.readText(folder, file).then(
+        (text) => values.push(valuesIn(text ?? '')),
+        () => unreadable.push(file),
+      );
     return await folders.listFolders(folder, parent).catch(() => []);
   }
-  const { tooMany } = await walk({ list }, { limits: LIMITS, enters: (name) => !HAS_NONE.test(name) });
+  const { tooMany } = await walk({ list }, { limits: LIMITS, enters: (name) => !HAS_NO_ENV_FILES.test(name) });
   return {
     values: values.flat().filter(([, value]) => value.trim() !== ''),
-    isComplete: project.unreadable.size === 0 && tooMany.length === 0,
+    isComplete: unreadable.length === 0 && tooMany.length === 0,
   };
 }

@@ -1,5 +1,6 @@
 /** The weekly restore test. It runs beside a standby, because commits don't wait for the slowest one. */
 import { existsSync } from 'node:fs';
+import pLimit from 'p-limit';
 import type { RestoreTest } from '../../core/model/backups';
 import { formatSize } from '../../core/model/format';
 import type { Result } from '../../protocol';
@@ -8,7 +9,7 @@ import type { Agent } from '../apps/agent';
 import { readState } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
-import { log, MINUTE, Queue, DAY } from '../system/timing';
+import { log, MINUTE, DAY } from '../system/timing';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { authorOf } from './author';
 import { Repository } from './repository';
@@ -16,13 +17,14 @@ import { testBackup } from './restoreTest';
 import { removeScratch, SCRATCH_FOLDER } from './scratchServer';
 import { hasPassed, readSettings, updateSettings } from './settings';
 import { reportIfUnexpected } from '../system/unexpected';
+import { isBusy, runUnlessAborted } from '../system/queue';
 
 /** The node that tests renews its claim. If it dies, or can't open the bucket, the next attempt comes when the claim has ended. */
 const CLAIM = { renewMs: MINUTE, lastsMs: 5 * MINUTE } as const;
 /** It starts empty, so that each test also proves the index in the bucket. */
 const CACHE = `${SCRATCH_FOLDER}/cache`;
 
-const oneAtATime = new Queue();
+const oneAtATime = pLimit(1);
 
 /** A database without tables has proven little, and a new one is often tested before its first migration. */
 export function isTestDue({ lastAt, restoreTest }: Pick<History, 'lastAt' | 'restoreTest'>, time: number): boolean {
@@ -117,13 +119,13 @@ const findDue = ({ databases = [] }: BackupsRecord): History[] =>
 
 export async function testRestoresWhenDue(agent: Agent): Promise<void> {
   const { address, view } = agent;
-  if (oneAtATime.length > 0) return;
+  if (isBusy(oneAtATime)) return;
   // The agent or its node has died during a test. systemd has ended the server with the agent.
-  if (existsSync(SCRATCH_FOLDER)) await oneAtATime.run(() => removeScratch());
+  if (existsSync(SCRATCH_FOLDER)) await oneAtATime(() => removeScratch());
   const { backups, turn } = view.known.state;
   if (backups === undefined || findDue(backups).length === 0 || claimantOf(backups) !== undefined) return;
   if (!view.hasQuorum || turn?.address !== undefined || chooseStandby(agent) !== address) return;
-  await oneAtATime.run(async () => {
+  await oneAtATime(async () => {
     const tester = { address, renewedAt: Date.now() };
     const settings = await updateSettings(backups, (record) =>
       claimantOf(record) === undefined && findDue(record).length > 0 ? { tester } : undefined,
@@ -136,12 +138,12 @@ export async function testRestoresWhenDue(agent: Agent): Promise<void> {
 
 export async function testRestore({ address, view }: Agent, stream: Stream): Promise<Result<'testRestore'>> {
   const report = (text: string): void => stream.send({ event: 'output', text });
-  if (oneAtATime.length > 0) report('Waiting for the test that is running');
+  if (isBusy(oneAtATime)) report('Waiting for the test that is running');
   const testAll = async (): Promise<Result<'testRestore'>> => {
     const settings = await readSettings();
     const saved = settings.databases?.filter(({ lastAt }) => lastAt !== undefined) ?? [];
     if (saved.length === 0) throw new AgentError('notFound', 'There is no backup to test yet. Run Back Up Now first.');
     return await testEach(address, { settings, signal: stream.signal, report }, saved);
   };
-  return await oneAtATime.run(testAll, stream.signal).finally(() => view.refresh());
+  return await runUnlessAborted(oneAtATime, testAll, stream.signal).finally(() => view.refresh());
 }

@@ -1,9 +1,10 @@
 import { stat } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { hasCode } from '../errors';
 import { Member } from '../../protocol';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
-import { Changes, now, Queue, SECOND } from '../system/timing';
+import { Changes, now, SECOND } from '../system/timing';
 import type { SwarmFailure } from '../../protocol/upkeep';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { findSwarmFailure } from './swarmFailure';
@@ -48,7 +49,7 @@ export const addressesOf = (members: readonly SwarmMember[]): string[] => [
 export class ClusterView {
   /** Announce here to have Swarm read soon. */
   readonly hints = new Changes();
-  readonly #reads = new Queue();
+  readonly #reads = pLimit(1);
   readonly #readState = createStateReader(READ_MS);
   readonly #answers: (address: string) => boolean;
   readonly #onChange: () => void;
@@ -89,11 +90,11 @@ export class ClusterView {
 
   /** Keeps what is known while `work` takes Docker out of its swarm for a moment. */
   whileFrozen(work: () => Promise<void>): Promise<void> {
-    return this.#reads.run(work);
+    return this.#reads(work);
   }
 
   refresh(): Promise<void> {
-    return this.#reads.run(async () => {
+    return this.#reads(async () => {
       try {
         const [members, state] = await Promise.all([readMembers(READ_MS), this.#readState()]);
         const isListed = members.some(({ id }) => id === this.#known.nodeId);

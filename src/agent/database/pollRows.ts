@@ -1,8 +1,9 @@
 /** The queries that the primary repeats every few seconds share one psql, because a new session costs far more than they do. */
 import { spawn } from 'node:child_process';
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { jsonLines } from '../system/lines';
-import { now, Queue, SECOND } from '../system/timing';
+import { now, SECOND } from '../system/timing';
 import { asJson, PSQL, readRows, SUPERUSER_ENV } from './sql';
 
 /** The limit for an answer. A session that has been idle for so long ends too. */
@@ -25,7 +26,7 @@ function openSession(): (select: string) => Promise<unknown> {
   };
 }
 
-const queries = new Queue();
+const queries = pLimit(1);
 let session: ReturnType<typeof openSession> | undefined;
 
 async function query(select: string): Promise<unknown> {
@@ -41,8 +42,7 @@ export async function pollRows<T>(row: v.GenericSchema<unknown, T>, select: stri
   const rows = await new Promise((resolve, reject) => {
     // The wait for an earlier query counts too.
     const limit = setTimeout(resolve, TIMEOUT_MS);
-    queries
-      .run(async () => (now() < deadline ? await query(select) : undefined))
+    queries(async () => (now() < deadline ? await query(select) : undefined))
       .finally(() => clearTimeout(limit))
       .then(resolve, reject);
   });

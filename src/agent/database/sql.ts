@@ -1,14 +1,15 @@
 /** Runs SQL on this node's PostgreSQL as the superuser, which root may do through the socket. */
 import { PassThrough } from 'node:stream';
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../protocol/database/server';
 import { AgentError } from '../errors';
 import { runProgram, type RunOptions } from '../system/program';
-import { Queue, SECOND, within } from '../system/timing';
+import { SECOND, within } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
 
 /** Keeps a database from being dropped twice at once, or in the middle of the switch to it. */
-export const catalogChanges = new Queue();
+export const catalogChanges = pLimit(1);
 
 /** For PostgreSQL's programs. Such a session can write even while the disk guard stops the apps. */
 export const SOCKET_ENV = {

@@ -1,4 +1,5 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
@@ -16,7 +17,7 @@ import type { Input } from '../../protocol';
 import { asksForLogin, LIMITS } from '../../protocol/rules';
 import { readDisk, readIfPresent, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
-import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
+import { MINUTE, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
 import { baseFinder } from './baseImage';
 import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
@@ -25,6 +26,7 @@ import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
 import { fallBackTo } from '../system/unexpected';
 import { withSourceVersion } from './sourceVersion';
+import { isBusy, runUnlessAborted } from '../system/queue';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -45,7 +47,7 @@ export interface Source {
 /** Makes images on this node, under `stagedName(id)`. */
 export class Builder {
   /** One build at a time: two would not fit into a small node's memory. */
-  readonly #builds = new Queue();
+  readonly #builds = pLimit(1);
   /** Ends the build that is running. */
   #running: AbortController | undefined;
   /** A build that a loss of power has interrupted may have left a base image with empty files, which later builds would use. */
@@ -142,8 +144,8 @@ export class Builder {
     text: string,
     work: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
-    if (this.#builds.length > 0) stream.send({ event: 'step', step, text: 'Waiting for another build on this node' });
-    await this.#builds.run(async () => {
+    if (isBusy(this.#builds)) stream.send({ event: 'step', step, text: 'Waiting for another build on this node' });
+    await runUnlessAborted(this.#builds, async () => {
       stream.send({ event: 'step', step, text });
       const running = (this.#running = new AbortController());
       const cancel = (): void => running.abort();

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import { formatSize } from '../../core/model/format';
 import { roomForTest } from '../limits/databaseRoom';
 import type { ClusterView } from '../cluster/clusterView';
@@ -9,7 +10,7 @@ import { AgentError, messageOf } from '../errors';
 import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../../protocol/rules';
 import { readDisk } from '../system/files';
-import { Changes, log, MINUTE, now, Queue } from '../system/timing';
+import { Changes, log, MINUTE, now } from '../system/timing';
 import type { BaseImage } from './baseImage';
 import {
   copyImage,
@@ -21,6 +22,7 @@ import {
   storeImage,
   type BlobSource,
 } from './registry';
+import { runUnlessAborted } from '../system/queue';
 
 /** A node stores each image twice: compressed, and unpacked to about twice the size. */
 const PACKED_AND_UNPACKED = 3;
@@ -53,7 +55,7 @@ export class ImageStore {
   /** Announces that there may be images to unpack. */
   readonly copies = new Changes();
   /** Only this agent writes to the node's registry, so this queue makes its garbage collection safe. */
-  readonly #writes = new Queue();
+  readonly #writes = pLimit(1);
   readonly #view: ClusterView;
   readonly #peers: Peers;
   #synced = { wanted: '', at: -Infinity };
@@ -107,7 +109,7 @@ export class ImageStore {
 
   /** The same for an image that `store` writes to the registry. */
   receive(tag: string, store: () => Promise<void>, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-    return this.#writes.run(async () => {
+    return runUnlessAborted(this.#writes, async () => {
       this.#synced.at = -Infinity;
       await store();
       await claim();
@@ -120,7 +122,7 @@ export class ImageStore {
     const known = this.#view.known.state;
     const wanted = JSON.stringify([wantedTags(known), keepsBases ? baseTags(known) : []]);
     if (wanted === this.#synced.wanted && now() - this.#synced.at < 5 * MINUTE) return;
-    await this.#writes.run(async () => {
+    await this.#writes(async () => {
       try {
         this.stored = new Set(await listStoredTags());
         if (!this.#view.hasQuorum) return;

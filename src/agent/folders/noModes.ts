@@ -1,18 +1,18 @@
 /** Builds the library of noModes.c on the node. */
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import { replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun } from '../system/program';
-import { Queue } from '../system/timing';
 import source from './noModes.c';
 
 /** No library can be loaded from /run. A node builds it only once, so a change of its functions needs a new name. */
 export const NO_MODES = `${STATE_FOLDER}/no-modes.so`;
 
-const builds = new Queue();
+const builds = pLimit(1);
 
 export const buildNoModes = (): Promise<void> =>
-  builds.run(async () => {
+  builds(async () => {
     if (existsSync(NO_MODES)) return;
     const draft = `${NO_MODES}.draft`;
     await mustRun(['tcc', '-shared', '-nostdlib', '-o', draft, '-'], { stdin: [source] });

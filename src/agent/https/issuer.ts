@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { pausedHosts } from '../apps/pause';
 import type { ClusterView } from '../cluster/clusterView';
@@ -8,7 +9,7 @@ import { patiently } from '../docker/api';
 import { messageOf } from '../errors';
 import { allHosts } from '../router/routes';
 import { readJson } from '../system/http';
-import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
+import { log, MINUTE, now, SECOND } from '../system/timing';
 import { checkPem, type OwnCertificates } from './ownCertificates';
 import { findReach, findsPlainProxy, mayLackCertificate, Reach, reachProblem, withIpv6Advice } from './reach';
 import {
@@ -50,7 +51,7 @@ export class Issuer {
   /** The last check of each domain that is due for a certificate. */
   readonly #looks = new Map<string, { readonly at: number; readonly pauseMs: number }>();
   /** A certificate is stored before its record names it, and must not be removed in between. */
-  readonly #writes = new Queue();
+  readonly #writes = pLimit(1);
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -101,7 +102,7 @@ export class Issuer {
     if (!isUnderstood(state) || allHosts(state).includes(domain)) return;
     if (isForgotten) await removeCertificateRecord(domain);
     else await updateCertificate(domain, (old) => ({ ...old, issued: undefined }));
-    await this.#writes.run(removeUnusedPems);
+    await this.#writes(removeUnusedPems);
   }
 
   async #certify(known: CertificateRecord, account: HttpsRecord): Promise<void> {
@@ -162,7 +163,7 @@ export class Issuer {
     if (expiresAt === undefined) throw new AcmeFailure("The routers can't use the certificate that was issued.", true);
     if (expiresAt <= time) throw new AcmeFailure("The new certificate has already expired. Check the nodes' clocks.");
     const issued = { id: idOf(pem), directory, expiresAt, renewAt: renewalTime(time, expiresAt) };
-    await this.#writes.run(async () => {
+    await this.#writes(async () => {
       await patiently(async () => {
         await storePem(pem);
         await updateCertificate(domain, (old) => {

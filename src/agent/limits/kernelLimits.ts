@@ -1,5 +1,5 @@
+import pLimit from 'p-limit';
 import { mustRun } from '../system/program';
-import { Queue } from '../system/timing';
 import type { Budget } from './budget';
 import { APPS, APPS_SLICE, IS_V2 } from './groups';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -25,10 +25,10 @@ export class KernelLimits {
   budget: Budget | undefined;
   #applied: Limits | undefined;
   #isBuilding = false;
-  readonly #changes = new Queue();
+  readonly #changes = pLimit(1);
 
   apply(): Promise<void> {
-    return this.#changes.run(async () => {
+    return this.#changes(async () => {
       const { budget } = this;
       if (budget === undefined) return;
       const wanted = { ...budget, memory: this.#isBuilding ? budget.memoryWithBuild : budget.memory };

@@ -1,4 +1,5 @@
 import { rename, rm } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import type { Handlers } from '../apps/agent';
 import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, callDocker } from '../docker/api';
@@ -6,7 +7,7 @@ import { LABEL, listContainers, removeContainer } from '../docker/containers';
 import { AgentError } from '../errors';
 import { PORTS, UNITS, type Input, type Result } from '../../protocol';
 import { mustRun } from '../system/program';
-import { every, MINUTE, Queue, SECOND } from '../system/timing';
+import { every, MINUTE, SECOND } from '../system/timing';
 import { SWARM_FOLDER } from '../../protocol/upkeep';
 import { readMembers, readOwnSwarm, SwarmNode, updateNode } from '../cluster/members';
 import { hasFailed } from '../cluster/swarmFailure';
@@ -14,16 +15,17 @@ import { createClusterRecord, storeRecovery } from '../cluster/records';
 import type { ClusterView } from '../cluster/clusterView';
 import { FIRST_SETTINGS, storeSwarmSettings } from '../cluster/swarmSettings';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
+import { isBusy } from '../system/queue';
 
 const SLOW = { idleMs: 100 * SECOND };
 
-const membership = new Queue();
+const membership = pLimit(1);
 
-export const isChangingMembers = (): boolean => membership.length > 0;
+export const isChangingMembers = (): boolean => isBusy(membership);
 
 /** A request that is repeated after a lost connection waits for the first. `status` shows the change at once. */
 export const changeMembers = (view: ClusterView, work: () => Promise<void>): Promise<void> =>
-  membership.run(async () => {
+  membership(async () => {
     await work();
     await view.refresh().catch(reportIfUnexpected);
   });

@@ -1,12 +1,13 @@
 /** The units of each Redis. They and their settings are in /run, so nothing starts after a boot until the agent has read the record. */
 import { constants, existsSync } from 'node:fs';
 import { mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile, listFolder } from '../system/files';
 import { mustRun, runProgram, addSystemUser } from '../system/program';
-import { log, Queue } from '../system/timing';
+import { log } from '../system/timing';
 import { buffersMbOf, folderOf, logFolderOf, SILENT_SECONDS } from './settings';
 
 export const PARTS = ['proxy', 'sentinel', 'server'] as const;
@@ -78,11 +79,11 @@ export async function writeSettings(store: Store, part: Part, text: string): Pro
   return hasChanged;
 }
 
-const mounts = new Queue();
+const mounts = pLimit(1);
 
 /** Needed after each boot. */
 const openFolder = (): Promise<void> =>
-  mounts.run(async () => {
+  mounts(async () => {
     await mkdir(REDIS_FOLDER, { recursive: true });
     if (readNodeKind() !== 'local' || (await runProgram(['mountpoint', '-q', REDIS_FOLDER])) === 0) return;
     await mkdir(IN_VOLUME, { recursive: true });

@@ -1,10 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
+import pLimit from 'p-limit';
 import { UNITS } from '../../protocol';
 import { readIfPresent, replaceFile, RUN_FOLDER } from '../system/files';
 import { readAll } from '../system/http';
 import { mustRun } from '../system/program';
-import { SECOND, Queue } from '../system/timing';
+import { SECOND } from '../system/timing';
 import { backendName, backendServers } from './appBackends';
 import { PROCESS_MAP, processMap } from './processMap';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
@@ -58,7 +59,7 @@ export class Router {
   reloadedAt = 0;
   /** Gets the new requests to an app whenever the counters are read. */
   onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
-  readonly #counting = new Queue();
+  readonly #counting = pLimit(1);
   readonly #address: string;
   readonly #haproxy: Installation;
   readonly #handover = new Handover();
@@ -117,7 +118,7 @@ export class Router {
 
   async readCounters(): Promise<void> {
     const { root } = this.#haproxy;
-    await this.#counting.run(async () => {
+    await this.#counting(async () => {
       const answer = await command(root + WORKER_SOCKET, READ_COUNTERS);
       const added = countsBetween((await readIfPresent(root + LAST_COUNTERS)) ?? '', answer);
       if (added.size > 0) await replaceFile(root + LAST_COUNTERS, answer, 0o600);

@@ -81,29 +81,6 @@ export function repeat(
   })();
 }
 
-/** Runs one piece of work at a time. */
-export class Queue {
-  length = 0;
-  #last: Promise<unknown> = Promise.resolve();
-
-  /** If `signal` aborts before the work's turn, this rejects at once and the work is left out. */
-  run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    this.length += 1;
-    return new Promise<T>((resolve, reject) => {
-      const giveUp = (): void => reject(signal?.reason as Error);
-      signal?.addEventListener('abort', giveUp);
-      this.#last = this.#last
-        .then(() => {
-          signal?.removeEventListener('abort', giveUp);
-          signal?.throwIfAborted();
-          return work();
-        })
-        .finally(() => (this.length -= 1))
-        .then(resolve, reject);
-    });
-  }
-}
-
 /** Runs `work` with a signal that also aborts after `ms`, and then throws `late`. `extend` starts the time anew. */
 export async function within<T>(
   { ms, late, signal }: { readonly ms: number; readonly late: Error; readonly signal: AbortSignal },

@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import { joinNames } from '../../core/model/format';
 import { NODE_PACKAGES } from '../../protocol/packages';
 import { runProgram } from '../system/program';
-import { Queue } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
 
 /** With `nice`, because the agent's service has a higher priority than Docker. */
@@ -45,11 +45,11 @@ export const readPackageLists = (): Promise<unknown> => aptGet('update', '--erro
 export const finishInstalls = (): Promise<unknown> =>
   runProgram([...UNATTENDED, 'dpkg', '--force-confold', '--configure', '-a']);
 
-const installs = new Queue();
+const installs = pLimit(1);
 
 /** Prepares apt, and runs `install`. Installs take turns, because apt waits only for dpkg's lock, not for that of its downloads. */
 export const withApt = (install: () => Promise<unknown>): Promise<void> =>
-  installs.run(async () => {
+  installs(async () => {
     await finishInstalls();
     // The node's existing package lists may be good enough.
     await readPackageLists().catch(reportIfUnexpected);

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { ClusterFiles } from '../steps/clusterFiles';
 import type { Log } from '../ports/host';
@@ -13,7 +14,7 @@ const file = v.object({ version: v.literal(VERSION), seen: v.object({ droplets, 
 export class Cache {
   readonly #files: ClusterFiles<v.InferOutput<typeof file>>;
   /** One change at a time, so that a write does not follow the removal. */
-  #queue = Promise.resolve();
+  readonly #queue = pLimit(1);
 
   constructor(
     folder: string,
@@ -47,6 +48,6 @@ export class Cache {
 
   #enqueue(change: () => Promise<void>): Promise<void> {
     const report = (error: unknown): void => this.log.debug(`Can't change the cached state: ${String(error)}`);
-    return (this.#queue = this.#queue.then(change).catch(report));
+    return this.#queue(change).catch(report);
   }
 }

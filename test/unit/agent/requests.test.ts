@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, it } from 'node:test';
+import pLimit from 'p-limit';
 import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { CALLS, encodeRequest, STREAMS, VERSION } from '../../../src/protocol';
 import { parseRequest } from '../../../src/agent/daemon/requests';
 import { splitRequest } from '../../../src/agent/daemon/socketServer';
 import { readAll } from '../../../src/agent/system/http';
 import { lines } from '../../../src/agent/system/lines';
-import { Queue } from '../../../src/agent/system/timing';
+import { runUnlessAborted } from '../../../src/agent/system/queue';
 
 const byteByByte = (data: string | Buffer): Readable =>
   Readable.from([...Buffer.from(data)].map((byte) => Buffer.of(byte)));
@@ -70,12 +71,12 @@ describe('A request to the agent', () => {
   });
 
   it('gives up its place in a queue when it is cancelled', async () => {
-    const queue = new Queue();
+    const queue = pLimit(1);
     const cancel = new AbortController();
     let finish = (): void => undefined;
-    const first = queue.run(() => new Promise<void>((resolve) => (finish = resolve)));
-    const second = queue.run(() => assert.fail('ran'), cancel.signal);
-    const third = queue.run(() => Promise.resolve(queue.length));
+    const first = queue(() => new Promise<void>((resolve) => (finish = resolve)));
+    const second = runUnlessAborted(queue, () => assert.fail('ran'), cancel.signal);
+    const third = queue(() => Promise.resolve(queue.activeCount + queue.pendingCount));
     cancel.abort();
     await assert.rejects(second, { name: 'AbortError' });
     finish();

@@ -5,6 +5,7 @@ import { rm, rmdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { hostname, totalmem } from 'node:os';
 import path from 'node:path';
+import pLimit from 'p-limit';
 import { formatSize, joinNames } from '../../../core/model/format';
 import { newId } from '../../cluster/records';
 import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/database/server';
@@ -15,7 +16,6 @@ import { DATABASE_PACKAGES } from '../../../protocol/packages';
 import type { Result } from '../../../protocol';
 import { readDisk, replaceFile } from '../../system/files';
 import { mustRun, runProgram, addSystemUser } from '../../system/program';
-import { Queue } from '../../system/timing';
 import { aptGet, findAbsent, withApt } from '../../upkeep/apt';
 import { DATABASE_USER, openFolders, readIdentity, storeIdentity } from './folders';
 import { ROOM } from '../../limits/databaseRoom';
@@ -98,11 +98,11 @@ async function installPackages(): Promise<void> {
   await rm(NO_MAIN_CLUSTER);
 }
 
-const setups = new Queue();
+const setups = pLimit(1);
 
 /** A request that is repeated after a lost connection waits for the first. */
 export const installDatabase = (): Promise<void> =>
-  setups.run(async () => {
+  setups(async () => {
     if ((await checkDatabaseNode()).isInstalled) return;
     await withApt(installPackages);
     await addSystemUser(DATABASE_USER);

@@ -71,7 +71,7 @@ async function drop(database: string): Promise<void> {
 /** One that can't be dropped does not keep the others. */
 export async function dropKept(ids: readonly string[]): Promise<void> {
   const failures: unknown[] = [];
-  for (const id of ids) await catalogChanges.run(() => drop(id)).catch((error: unknown) => failures.push(error));
+  for (const id of ids) await catalogChanges(() => drop(id)).catch((error: unknown) => failures.push(error));
   if (failures.length > 0) throw failures[0];
 }
 

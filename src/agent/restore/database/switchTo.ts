@@ -43,4 +43,4 @@ COMMIT;`;
 
 /** The app's present data is kept in turn, and no other kept data is touched. Without `id`, the app gets what was replaced last. */
 export const switchTo = (name: string, id?: string): Promise<void> =>
-  catalogChanges.run(async () => await exchange(name, await findKept(name, id)));
+  catalogChanges(async () => await exchange(name, await findKept(name, id)));

@@ -45,7 +45,7 @@ const REVIEW: RestoreReview = {
 
 describe('Restore Database', () => {
   let done: unknown[];
-  let state: { review: RestoreReview; isOld: boolean; isFull: boolean; switches: boolean[]; document: string };
+  let state: { review: RestoreReview; isFull: boolean; switches: boolean[]; document: string };
   const stubs: { restore(): void }[] = [];
   function stub<T extends { restore(): void }>(made: T): T {
     stubs.unshift(made);
@@ -53,7 +53,7 @@ describe('Restore Database', () => {
   }
   beforeEach(() => {
     done = [];
-    state = { review: REVIEW, isOld: false, isFull: false, switches: [], document: '' };
+    state = { review: REVIEW, isFull: false, switches: [], document: '' };
   });
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
@@ -72,7 +72,6 @@ describe('Restore Database', () => {
           throw new ClusterError('Wrong.', { code: 'wrongPassphrase' });
         return ['staging-bbbbb', cluster.id].map((id) => ({ id, app: 'shop', cluster: id, takenAt: 0, bytes: 1 }));
       },
-      canReviewRestores: async () => !state.isOld,
       loadRestore: async (_id: string, _app: string, { source }: { source: object }) =>
         state.isFull ? { lackingBytes: 2 ** 29, kept: KEPT } : (done.push(source), { id: LOADED }),
       restore: async (_id: string, _app: string, source: object, _context: unknown, choices?: object) => (
@@ -154,17 +153,6 @@ describe('Restore Database', () => {
     assert.match(shown[0]?.text ?? '', /delete 1 kept database on live[^]*shop · in use until .* 1 GB/);
     assert.deepEqual(done[0], ['deleteKeptData', ['deis_replaced_2']]);
     assert.deepEqual(done[2], ['finishRestore', LOADED]);
-  });
-
-  it('says that an old agent shows no comparison, before anything is sent to it', async () => {
-    state.isOld = true;
-    stub(choosing('Undo', 'Undo'));
-    const { shown } = stub(answerBoxes(undefined, 'Restore Without Comparing'));
-    await run();
-    assert.equal(done.length, 0);
-    await run();
-    assert.match(shown[0]?.text ?? '', /shop on live[^]*Update Nodes/);
-    assert.deepEqual(done, [[{ kind: 'undo' }, undefined]]);
   });
 
   it('gives a program only what it has asked for', async () => {

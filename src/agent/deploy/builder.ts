@@ -145,22 +145,26 @@ export class Builder {
     work: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
     if (isBusy(this.#builds)) stream.send({ event: 'step', step, text: 'Waiting for another build on this node' });
-    await runUnlessAborted(this.#builds, async () => {
-      stream.send({ event: 'step', step, text });
-      const running = (this.#running = new AbortController());
-      const cancel = (): void => running.abort();
-      stream.signal.addEventListener('abort', cancel);
-      const late = new AgentError(
-        `${step}Failed`,
-        `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`,
-      );
-      try {
-        await within({ ms: LIMITS.buildMinutes * MINUTE, late, signal: running.signal }, work);
-      } finally {
-        this.#running = undefined;
-        stream.signal.removeEventListener('abort', cancel);
-      }
-    }, stream.signal);
+    await runUnlessAborted(
+      this.#builds,
+      async () => {
+        stream.send({ event: 'step', step, text });
+        const running = (this.#running = new AbortController());
+        const cancel = (): void => running.abort();
+        stream.signal.addEventListener('abort', cancel);
+        const late = new AgentError(
+          `${step}Failed`,
+          `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`,
+        );
+        try {
+          await within({ ms: LIMITS.buildMinutes * MINUTE, late, signal: running.signal }, work);
+        } finally {
+          this.#running = undefined;
+          stream.signal.removeEventListener('abort', cancel);
+        }
+      },
+      stream.signal,
+    );
   }
 }
 

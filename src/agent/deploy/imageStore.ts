@@ -109,12 +109,16 @@ export class ImageStore {
 
   /** The same for an image that `store` writes to the registry. */
   receive(tag: string, store: () => Promise<void>, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-    return runUnlessAborted(this.#writes, async () => {
-      this.#synced.at = -Infinity;
-      await store();
-      await claim();
-      this.stored = new Set([...this.stored, tag]);
-    }, signal);
+    return runUnlessAborted(
+      this.#writes,
+      async () => {
+        this.#synced.at = -Infinity;
+        await store();
+        await claim();
+        this.stored = new Set([...this.stored, tag]);
+      },
+      signal,
+    );
   }
 
   async sync(): Promise<void> {

@@ -38,6 +38,7 @@ function inThisComputersTime(releases: readonly AppRelease[], clock: Clock): App
 const nameRollbacks = (newestFirst: readonly AppRelease[]): AppRelease[] =>
   newestFirst.map((release, index) => {
     const summary = newestFirst[index + 1]?.summary ?? '';
+    // eslint-disable-next-line local/no-reading-messages -- these are the controller's words, and it tells the fact in no other way
     const endsRollback = release.summary.endsWith(' changed nothing') && / rolled back to v\d+$/.test(summary);
     return endsRollback ? { ...release, summary } : release;
   });

@@ -47,7 +47,9 @@ export function noteStuck(
     clusterId: cluster?.id,
     app,
     apps: apps?.map((each) => each.app),
-    given: apps?.flatMap(({ changes }) => Object.entries(changes?.values ?? {})),
+    given: apps
+      ?.flatMap(({ changes }) => Object.entries(changes?.values ?? {}))
+      .filter((each): each is [string, string] => each[1] !== null),
     atFailure: cluster && apps && readValues(services, cluster.id, apps),
   };
   stuckFolders.set(stuck.folder, stuck);

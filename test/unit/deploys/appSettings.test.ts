@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { destroyApp } from '../../../src/agent/apps/appCalls';
 import { settingsOf, updateApp } from '../../../src/agent/cluster/records';
-import { routedSettings } from '../../../src/agent/router/routes';
+import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
 import { stickyModeOf } from '../../../src/core/model/appSettings';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { deployApp } from '../../../src/ui/deploy/deploy';
@@ -68,11 +68,12 @@ describe('The setting Paths', () => {
   });
 
   it('stores no empty list of paths, and keeps the order in which routers report the settings', async (t) => {
-    const { cluster, set, settings } = await open(t);
+    const { cluster, set } = await open(t);
     await set({ paths: [] });
     assert.deepEqual(cluster.record('shop').settings, { stickyOnCookie: true });
-    assert.match(routedSettings(settings()), /"refuseStalePushes":false,"stickyOnCookie":true}$/);
-    assert.match(routedSettings({ ...settings(), prefersHttps: true }), /"stickyOnCookie":true,"prefersHttps":true}$/);
+    const routed = settingsForRouters(cluster.record('shop'));
+    assert.match(routedSettings(routed), /"refuseStalePushes":false,"stickyOnCookie":true}$/);
+    assert.match(routedSettings({ ...routed, prefersHttps: true }), /"stickyOnCookie":true,"prefersHttps":true}$/);
   });
 
   it('loses a path whose target is destroyed, and keeps the others', async (t) => {

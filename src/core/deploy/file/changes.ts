@@ -74,7 +74,8 @@ function filledOf(
   added: Fields,
 ): Fields {
   const old = filledHashes(live);
-  const gone = Object.entries(old).filter(([id]) => !(id in fields));
+  // A value that has left with its line is forgotten, so it returns with that line.
+  const gone = Object.entries(old).filter(([id]) => !(id in fields) && !applied.some((each) => each.id === id));
   const current = fieldsOfKind(fields, 'value').map(([name, text]) => {
     const id = fieldId('value', name);
     const waits = postponed.some((each) => each.id === id && each.verdict === 'change');
@@ -102,10 +103,11 @@ function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, {
       const recorded = record?.fields[id];
       if (fields[id] === recorded) continue;
       former.delete(id);
+      const isApplied = applied.some((each) => each.id === id);
       // For any other value, its hash tells whether the line returns unchanged.
-      if (kind === 'value' && !refersToAddress(recorded ?? '')) continue;
+      if (kind === 'value' && (isApplied || !refersToAddress(recorded ?? ''))) continue;
       const isGone = !(id in fields) || (kind === 'count' && lacksCount(declared, name));
-      const isReset = kind in WITHOUT_LINE && applied.some((each) => each.id === id);
+      const isReset = kind in WITHOUT_LINE && isApplied;
       if (isGone && recorded !== undefined) former.set(id, isReset ? (WITHOUT_LINE[kind] ?? '') : recorded);
     }
   return Object.fromEntries([...former].slice(-REMEMBERED.others));
@@ -136,16 +138,18 @@ export function changesOf(
   secrets: Readonly<Record<string, string>> = {},
 ): AppChanges {
   const { applied } = decided;
-  const added = Object.entries(secrets).filter(([name]) => !Object.hasOwn(live.config, name));
+  const added = Object.fromEntries(Object.entries(secrets).filter(([name]) => !Object.hasOwn(live.config, name)));
   // The addresses of new apps were not known when the file was compared.
-  const filled = ofKind(applied, 'value').map((each) => ({ ...each, wanted: file.fillIn(each.text ?? '') }));
-  const values = Object.fromEntries(edited(added, filled));
+  const edits = ofKind(applied, 'value').map(
+    ({ name, text }) => [name, text === undefined ? null : file.fillIn(text)] as const,
+  );
+  const values = { ...added, ...Object.fromEntries(edits) };
   return {
     values,
     replaces: Object.fromEntries(Object.keys(values).map((name) => [name, liveValue(live.config, name) ?? null])),
     settings: settingsAfter(live.settings, applied),
     scale: Object.fromEntries(ofKind(applied, 'count').map(({ name, wanted }) => [name, Number(wanted)])),
-    record: recordOf(file, live, decided, values),
+    record: recordOf(file, live, decided, added),
   };
 }
 

@@ -1,6 +1,8 @@
 /** Compares three sides of an app: the file, the file that its release has recorded, and what it has now. It does no I/O. */
+import { showsSecret } from '../../hiding/showsSecret';
 import { FIELD_KINDS, fieldId, fieldsOfKind, ifSaved, type FieldKind, type Fields } from '../../model/appFile';
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
+import { leadsToData } from '../../model/dataValues';
 import { variableOf } from '../../model/databaseNames';
 import { REDIS_VARIABLE } from '../../model/redis';
 import type { NamedApp } from './appFile';
@@ -36,7 +38,7 @@ export interface Difference {
   readonly provided: string | undefined;
 }
 
-/** What the app returns to when the line of such a field is removed. Any other removed line leaves the app as it is. */
+/** What the app returns to when the line of such a field is removed. A plain value leaves with its line too, and all else stays. */
 export const WITHOUT_LINE: Partial<Record<FieldKind, string | undefined>> = {
   path: undefined,
   command: undefined,
@@ -70,13 +72,19 @@ export interface FileSide {
   readonly isDraft?: boolean | undefined;
 }
 
-function judgeRemoved({ kind, name, live, recorded, isGenerated }: Sides, declared: Fields): Verdict | undefined {
+/** Git has the text of such a value. A secret may have left the file only to be out of git, and data must stay within reach. */
+const isPlainValueOfFile = (app: LiveApp, name: string, value: string): boolean =>
+  !isOwnValue(app, name) && !showsSecret([name, value]) && !refersToStore(value) && !leadsToData(name, value);
+
+function judgeRemoved(sides: Sides, app: LiveApp, declared: Fields): Verdict | undefined {
+  const { kind, name, live, recorded, isGenerated } = sides;
   if (kind in WITHOUT_LINE) return live === recorded && live !== WITHOUT_LINE[kind] ? 'change' : undefined;
   // The owner may think that a secret which was in the repository is replaced now.
   if (isGenerated && live === recorded) return 'left';
   const isStillDeclared = fieldId('value', name) in declared || fieldId('secret', name) in declared;
   if (live === undefined || (isStillDeclared && (kind === 'value' || kind === 'secret'))) return undefined;
   if (kind === 'public') return live === 'false' ? 'left' : undefined;
+  if (kind === 'value' && isPlainValueOfFile(app, name, live)) return 'change';
   return NAMED_IF_LEFT.includes(kind) ? 'left' : undefined;
 }
 
@@ -131,7 +139,7 @@ export function compareApp(file: FileSide, app: LiveApp): Difference[] {
       const field = { id, kind, name, text, wanted: text === undefined ? undefined : resolve(text), live, isGenerated };
       const isLiveRecorded = recorded !== undefined && live === resolve(recorded);
       const sides = { ...field, recorded, isLiveRecorded };
-      const verdict = id in declared ? judge(sides, app, file.declared) : judgeRemoved(sides, declared);
+      const verdict = id in declared ? judge(sides, app, file.declared) : judgeRemoved(sides, app, declared);
       const address = { database: variableOf(name), redis: REDIS_VARIABLE }[kind as string];
       const own = address === undefined ? undefined : now[fieldId('value', address)];
       const hasOwnAddress = own !== undefined && !refersToStore(own);

@@ -30,7 +30,8 @@ function describeCommand({ name, text, live, isLiveRecorded }: Difference): stri
 const WAS_REMOVED = ', although it was removed from the app';
 
 function describeValue(difference: Difference): string {
-  const { name, text = '', live, isLiveRecorded, verdict } = difference;
+  const { name, text, live, isLiveRecorded, verdict } = difference;
+  if (text === undefined) return `Remove ${name}`;
   const sets = `Set ${name} to ${show(text)}`;
   if (verdict === 'conflict') return live === undefined ? sets + WAS_REMOVED : `${sets}, in place of its own value`;
   if (live === undefined) return sets;

@@ -5,14 +5,14 @@ import type { Difference } from './compare';
 import { describeChange } from './describe';
 import type { LiveApp } from './fields';
 import type { OwnChoice } from './ownValues';
-import { exposedBy, replacesData, startsWebByDefault } from './risks';
+import { closedBy, exposedBy, replacesData, startsWebByDefault } from './risks';
 
 export interface ProposedChange {
   readonly app: string;
   /** `app` is a new app or another build, and `takeOver` the use of an app that does not belong to this folder. */
   readonly kind: FieldKind | 'app' | 'takeOver' | 'dockerfile';
   readonly text: string;
-  /** A program is refused, because the change would cost an app its data or its code. */
+  /** A program is refused, because the change would cost an app its data or its code, or because a door would stay open without it. */
   readonly isRefused?: boolean;
   /** A program goes on without it. */
   readonly needsUser?: boolean;
@@ -91,7 +91,7 @@ export function proposeChange(
     app,
     kind,
     text: describeChange(difference) + (startsWeb ? '. They answer at its public address' : ''),
-    isRefused: verdict === 'change' && replacesData(difference),
+    isRefused: verdict === 'change' ? replacesData(difference) : closedBy(app, difference) !== undefined,
     needsUser: verdict === 'conflict' || exposes || startsWeb || (kind === 'uploads' && around.lacksBucket),
     difference,
   };

@@ -1,5 +1,5 @@
 import type { Ledger, Message } from '../cluster/alertsRecord';
-import { newId } from '../cluster/records';
+import { newId } from '../cluster/recordStore';
 import { Durations, MINUTE, SECOND } from '../system/timing';
 import type { ChangeLedger } from './ledgers';
 import { REQUEST_MS, type Failure } from './webhook';

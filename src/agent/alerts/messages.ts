@@ -1,7 +1,7 @@
 /** Messages consist of fixed sentences, numbers and names. They never quote an error, which could contain a secret. */
 import { SHRINKAGE_DAYS } from '../../core/model/backups';
 import type { Message } from '../cluster/alertsRecord';
-import { newId } from '../cluster/records';
+import { newId } from '../cluster/recordStore';
 import { MINUTE } from '../system/timing';
 import { RECURRING, type Change, type Kind, type Problem } from './alarms';
 import { quorumSize } from '../../core/model/quorum';

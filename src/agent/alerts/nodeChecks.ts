@@ -5,7 +5,7 @@ import { formatSize } from '../../core/model/format';
 import { remainingTolerance } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 import { ROOM } from '../limits/databaseRoom';
 import { readDatabaseStatus } from '../database/server/status';
 import { MINUTE, SECOND } from '../system/timing';

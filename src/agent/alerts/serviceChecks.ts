@@ -8,7 +8,8 @@ import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/mod
 import type { Agent } from '../apps/agent';
 import { hasDataAtRisk } from '../checks/warnings';
 import { readReported, type Reported } from '../cluster/peers';
-import type { AppRecord, State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 import { describeTrouble } from '../database/server/appTroubles';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { describeFolder } from '../folders/status';

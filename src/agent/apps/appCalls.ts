@@ -1,17 +1,10 @@
 import { internalHost } from '../../core/model/names';
 import type { Agent } from './agent';
-import {
-  claimDomain,
-  createAppRecord,
-  ignoreMissingApp,
-  noSuchApp,
-  readState,
-  releaseDomain,
-  removeAppRecord,
-  removeUnusedReleases,
-  storeClusterDomain,
-  updateApp,
-} from '../cluster/records';
+import { createAppRecord, ignoreMissingApp, noSuchApp, removeAppRecord, updateApp } from '../cluster/appRecord';
+import { storeClusterDomain } from '../cluster/clusterRecord';
+import { claimDomain, releaseDomain } from '../cluster/domainRecord';
+import { removeUnusedReleases } from '../cluster/releaseRecord';
+import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Input } from '../../protocol';
 import { defaultHost } from '../router/routes';

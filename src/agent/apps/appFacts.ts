@@ -3,7 +3,8 @@ import type { AppFacts } from '../../core/deploy/diagnosis/rule';
 import { splitCommand } from '../../core/model/appSettings';
 import { internalHost } from '../../core/model/names';
 import { defaultHost } from '../router/routes';
-import type { AppRecord, State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 
 const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
   settings?.isPrivate === true

@@ -3,16 +3,9 @@
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
 import { LIMITS } from '../../protocol/rules';
-import {
-  newId,
-  readApp,
-  readRelease,
-  removeUnusedReleases,
-  storeRelease,
-  updateApp,
-  type AppRecord,
-  type ReleaseData,
-} from '../cluster/records';
+import { readApp, updateApp, type AppRecord } from '../cluster/appRecord';
+import { newId } from '../cluster/recordStore';
+import { readRelease, removeUnusedReleases, storeRelease, type ReleaseData } from '../cluster/releaseRecord';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import { routedSettings, settingsForRouters } from '../router/routes';

@@ -1,6 +1,7 @@
 /** Tells the user where a command is written, if it has failed or takes the place of the image's. */
 import { splitCommand } from '../../core/model/appSettings';
-import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
+import { settingsOf, type AppRecord } from '../cluster/appRecord';
+import type { Build, ReleaseData } from '../cluster/releaseRecord';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';

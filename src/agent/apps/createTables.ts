@@ -11,7 +11,7 @@ import {
   type SqlText,
   type Tables,
 } from '../../core/model/tables';
-import type { Build } from '../cluster/records';
+import type { Build } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';

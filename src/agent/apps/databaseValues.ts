@@ -14,7 +14,8 @@ import {
   type Reference,
 } from '../../protocol/database/references';
 import { configValueProblem } from '../../protocol/rules';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import { urlsOf, type Linked } from '../cluster/databaseLinks';
 import { AgentError } from '../errors';
 import { changeConfig } from './releases';

@@ -2,7 +2,8 @@
 import { SECOND } from '../../core/model/measures';
 import { DATABASE_PROXY, POSTGRES_PROGRAMS } from '../../protocol/database/server';
 import { urlsOf } from '../cluster/databaseLinks';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import { runProgram } from '../system/program';
 import { reportIfUnexpected } from '../system/unexpected';

@@ -1,7 +1,9 @@
 import * as v from 'valibot';
 import type { Result } from '../../protocol';
 import { urlsOf } from '../cluster/databaseLinks';
-import { readApp, readRelease, readState } from '../cluster/records';
+import { readApp } from '../cluster/appRecord';
+import { readRelease } from '../cluster/releaseRecord';
+import { readState } from '../cluster/state';
 import { Labels, readDocker } from '../docker/api';
 import { LABEL } from '../docker/containers';
 import { withDatabase } from './databaseValues';

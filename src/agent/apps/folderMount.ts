@@ -3,7 +3,8 @@ import path from 'node:path';
 import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/model/folders';
 import { joinNames } from '../../core/model/format';
 import type { FolderRecord } from '../../protocol/folders';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
 import { AgentError, messageOf } from '../errors';
 

@@ -1,6 +1,6 @@
 /** A plan adds a framework's worker although no file declares it, so its command may be wrong. */
 import { diagnose } from '../../core/deploy/diagnosis/diagnose';
-import type { ReleaseData } from '../cluster/records';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import type { AgentError } from '../errors';
 import { readPlannedApp } from './keptPlans';
 

@@ -1,6 +1,6 @@
 /** A failed change leaves no release, so only the app's kept log can tell a colleague about it. */
 
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { AgentError, messageOf } from '../errors';
 import type { Agent } from './agent';
 import type { ChangeKind } from './changeKind';

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
 import type { Agent } from './agent';
 import { askPeer } from '../cluster/peers';
-import { noSuchApp } from '../cluster/records';
+import { noSuchApp } from '../cluster/appRecord';
 import type { Stream } from '../stream';
 import { LogLine, type Input } from '../../protocol';
 import { jsonLines } from '../system/lines';

@@ -1,6 +1,7 @@
 /** A path makes its target public. So it may lead only to an app that exists, and never to a later app of the same name. */
 import type { AppPath } from '../../core/model/appPaths';
-import { ignoreMissingApp, noSuchApp, readState, settingsOf, updateApp, withSettings } from '../cluster/records';
+import { ignoreMissingApp, noSuchApp, settingsOf, updateApp, withSettings } from '../cluster/appRecord';
+import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Agent } from './agent';
 import { withLock } from './change';

@@ -1,5 +1,6 @@
 /** A restored app is paused while the old cluster may still run. Its web processes answer, but it does nothing twice. */
-import type { AppRecord, State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 
 export const hasPausedApp = ({ apps }: State): boolean => apps.some(({ pause }) => pause !== undefined);
 

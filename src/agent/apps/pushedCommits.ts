@@ -1,5 +1,5 @@
 /** Which commits an app's releases came from. */
-import type { AppRecord, Push, ReleaseEntry } from '../cluster/records';
+import type { AppRecord, Push, ReleaseEntry } from '../cluster/appRecord';
 import type { ReleasedCommit } from '../../core/model/commit';
 
 /** Agents of version 1 name a pushed commit only in the summary, where a folder's deploy has the start of its image's tag instead. */

@@ -3,7 +3,7 @@ import type { NamedValue } from '../../core/hiding/hideValues';
 import { showsSecret } from '../../core/hiding/showsSecret';
 import { fieldId, ifSaved } from '../../core/model/appFile';
 import { urlsOf, type Linked } from '../cluster/databaseLinks';
-import type { ReleaseData } from '../cluster/records';
+import type { ReleaseData } from '../cluster/releaseRecord';
 
 /** The arguments of `hideGivenValues`. */
 export interface Hiding {

@@ -1,6 +1,7 @@
 /** `REDIS_URL` is in the app's record and in no release. So no release has the password, and a rollback keeps the URL. */
 import { REDIS_VARIABLE } from '../../core/model/redis';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 
 type Linked = Pick<AppRecord, 'redis'>;

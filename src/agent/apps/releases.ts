@@ -6,7 +6,8 @@ import { FIRST_WEB_PROCESSES } from '../../core/model/appRules';
 import { CMD, ENTRYPOINT, splitCommand } from '../../core/model/appSettings';
 
 import { quote } from '../../core/parse/shellWord';
-import { settingsOf, type AppRecord, type Build, type ReleaseData, type ReleaseEntry } from '../cluster/records';
+import { settingsOf, type AppRecord, type ReleaseEntry } from '../cluster/appRecord';
+import type { Build, ReleaseData } from '../cluster/releaseRecord';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageCheck } from '../health/checkSpec';

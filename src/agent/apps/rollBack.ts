@@ -1,15 +1,9 @@
 import { recordForRollBack, settingsForRollBack } from '../../core/deploy/file/changes';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
-import {
-  type AppRecord,
-  type ReleaseData,
-  readRelease,
-  type Build,
-  readApp,
-  readState,
-  settingsOf,
-} from '../cluster/records';
+import { type AppRecord, readApp, settingsOf } from '../cluster/appRecord';
+import { type ReleaseData, readRelease, type Build } from '../cluster/releaseRecord';
+import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';

@@ -1,4 +1,5 @@
-import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
+import { settingsOf, type AppRecord } from '../cluster/appRecord';
+import type { Build, ReleaseData } from '../cluster/releaseRecord';
 import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
 import { pathCheck, webHealthcheck, type Check, type Probe } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { ReleaseData } from '../cluster/releaseRecord';
 import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../docker/api';
 import { LABEL, NANOSECONDS } from '../docker/containers';
 import { withDatabase } from './databaseValues';

@@ -1,5 +1,5 @@
 /** A rollback does not wait for a build. It takes the app's lock in one write, so that no waiting push comes between. */
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import { SECOND, sleep } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';

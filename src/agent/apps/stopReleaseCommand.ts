@@ -1,5 +1,5 @@
 /** The request goes through the app's record, so any node can take it. The node that runs the command watches that record. */
-import { readApp, updateApp, type AppRecord } from '../cluster/records';
+import { readApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';

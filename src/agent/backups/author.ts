@@ -1,6 +1,6 @@
 /** The tags that tell whose snapshot it is. */
 import { createHash } from 'node:crypto';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 
 /** Clusters may share a repository. `cluster` is shown to the user, and `tag` is unique even among clusters of one name. */
 export interface Author {

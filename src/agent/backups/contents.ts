@@ -10,7 +10,7 @@ import { LIMITS, processTypeProblem } from '../../protocol/rules';
 import { AppName, validatedText, text, integer } from '../../protocol/schemas';
 import { FolderBucket } from '../../protocol/folders';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
-import { ReleaseData } from '../cluster/records';
+import { ReleaseData } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';

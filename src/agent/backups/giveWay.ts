@@ -1,5 +1,5 @@
 /** A dump locks every table until it ends. A migration would wait for it, and the app's queries would wait behind the migration. */
-import { newId } from '../cluster/records';
+import { newId } from '../cluster/recordStore';
 import { AgentError } from '../errors';
 import { MINUTE, SECOND, sleep } from '../system/timing';
 import { runSql, SUPERUSER_ENV, withArguments } from '../database/sql';

@@ -3,7 +3,7 @@ import type { Backup, RestoreTest } from '../../core/model/backups';
 import { formatSize } from '../../core/model/format';
 import { databaseNameOf } from '../../protocol/database/apps';
 import { DATABASE_FOLDER } from '../../protocol/database/server';
-import { newId } from '../cluster/records';
+import { newId } from '../cluster/recordStore';
 import { AgentError, hasCode, messageOf } from '../errors';
 import { readDisk } from '../system/files';
 import { SECOND, HOUR } from '../system/timing';

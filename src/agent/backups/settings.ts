@@ -2,7 +2,7 @@
 import type { NodeStatus, Result } from '../../protocol';
 import { BackupsRecord } from '../../protocol/backups';
 import type { Agent } from '../apps/agent';
-import { readState, type State } from '../cluster/records';
+import { readState, type State } from '../cluster/state';
 import { createRecord, update } from '../cluster/recordStore';
 import { ignoreMissing, removeFromDocker } from '../docker/api';
 import { AgentError } from '../errors';

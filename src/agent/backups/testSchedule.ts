@@ -6,7 +6,7 @@ import { formatSize } from '../../core/model/format';
 import type { Result } from '../../protocol';
 import type { BackupsRecord, History } from '../../protocol/backups';
 import type { Agent } from '../apps/agent';
-import { readState } from '../cluster/records';
+import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { log, MINUTE, DAY } from '../system/timing';

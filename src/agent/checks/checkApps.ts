@@ -2,7 +2,7 @@
 import type { AppWarning } from '../../core/model/checks';
 import type { Input } from '../../protocol';
 import type { Agent, Handlers } from '../apps/agent';
-import { readApp, type AppRecord } from '../cluster/records';
+import { readApp, type AppRecord } from '../cluster/appRecord';
 import { hasCode, messageOf } from '../errors';
 import { log, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { copyData } from './copyData';

@@ -1,7 +1,7 @@
 import { unchecked } from '../../core/model/checks';
 import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
 import type { Agent } from '../apps/agent';
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { fallBackTo } from '../system/unexpected';
 import { checkApp } from './checkApps';
 import { warningsOf } from './warnings';

@@ -5,7 +5,7 @@ import type { Container, Member } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { askPeer } from '../cluster/peers';
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { SECOND } from '../system/timing';
 
 export const ReleaseQuery = v.object({ app: AppName, version: v.number() });

@@ -4,7 +4,7 @@ import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model
 import { lossOf } from '../../core/model/diskLoss';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
-import { updateApp, type AppRecord } from '../cluster/records';
+import { updateApp, type AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import { releaseOf } from './processes';
 

@@ -8,7 +8,7 @@ import { Changes, now, SECOND } from '../system/timing';
 import type { SwarmFailure } from '../../protocol/upkeep';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { findSwarmFailure } from './swarmFailure';
-import { createStateReader, State, withLastReadable } from './records';
+import { createStateReader, State, withLastReadable } from './state';
 import { reportIfUnexpected } from '../system/unexpected';
 
 const FILE = `${STATE_FOLDER}/known.json`;

@@ -1,6 +1,6 @@
 /** Which databases belong to an app, according to its record. */
 import type { UrlScheme } from '../../core/model/database';
-import type { AppRecord } from './records';
+import type { AppRecord } from './appRecord';
 
 export type Linked = Pick<AppRecord, 'database' | 'furtherDatabases' | 'redis'>;
 

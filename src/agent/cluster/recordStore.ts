@@ -2,6 +2,7 @@
  * Records are stored in Swarm configs. A config's name is unique and its labels change only from a known version, which makes
  * every write here atomic. Swarm's secrets can't be used, because the API never returns their contents.
  */
+import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { ignoreMissing, isConflict, Labels, readDocker, callDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
@@ -9,6 +10,8 @@ import { reportIfUnexpected } from '../system/unexpected';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 export const RECORD = 'deis.record';
+
+export const newId = (): string => randomBytes(12).toString('hex');
 
 export interface StoredRecord {
   readonly kind: string;

@@ -1,6 +1,6 @@
 import type { Agent } from '../apps/agent';
 import { addressesOf } from '../cluster/clusterView';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 import type { OwnCertificates } from '../https/ownCertificates';
 import { readNodeKind } from '../limits/budget';
 import { parseRotation, PROCESS_MAP } from '../router/processMap';

@@ -17,16 +17,11 @@ import { recentEnds } from '../../protocol/recentEnds';
 import { nextRestartSeconds, RESTART_SECONDS } from '../health/crashLoop';
 import { isConflict } from '../docker/api';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import {
-  isUnderstood,
-  readRelease,
-  readState,
-  releaseDomain,
-  removeUnusedReleases,
-  updateApp,
-  type AppRecord,
-  type TurnRecord,
-} from '../cluster/records';
+import { updateApp, type AppRecord } from '../cluster/appRecord';
+import { releaseDomain } from '../cluster/domainRecord';
+import { readRelease, removeUnusedReleases } from '../cluster/releaseRecord';
+import { isUnderstood, readState } from '../cluster/state';
+import type { TurnRecord } from '../cluster/turnRecord';
 import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/placement';
 import { mayHaveData } from '../checks/warnings';
 

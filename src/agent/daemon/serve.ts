@@ -28,7 +28,7 @@ import { keepFirewall } from '../setup/keepFirewall';
 import { needsNameRelay, relayNames } from '../setup/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../../protocol';
 import { internalHosts } from '../../core/model/names';
-import { settingsOf } from '../cluster/records';
+import { settingsOf } from '../cluster/appRecord';
 import { InternalNames } from '../router/internalNames';
 import { OwnContainers } from '../router/ownContainers';
 import { Router } from '../router/router';

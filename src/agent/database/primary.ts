@@ -1,5 +1,5 @@
 import { DATABASE_PORTS } from '../../protocol/database/server';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 import { AgentError } from '../errors';
 import { answersOk } from '../system/http';
 

@@ -3,7 +3,7 @@ import { formatSize } from '../../core/model/format';
 import { roomForTest } from '../limits/databaseRoom';
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
-import { isUnderstood, readState, type State } from '../cluster/records';
+import { isUnderstood, readState, type State } from '../cluster/state';
 import { removeFromDocker, callDocker } from '../docker/api';
 import { flushImages, listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';

@@ -7,7 +7,8 @@ import { describeFolderProblem, FOLDER_LIMITS, type FolderEntry, type FolderProb
 import type { Input, Result } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import { mountedFolder, sourceOf, type MountedFolder } from '../apps/folderMount';
-import { newId, readApp } from '../cluster/records';
+import { readApp } from '../cluster/appRecord';
+import { newId } from '../cluster/recordStore';
 import { BUSYBOX_MOUNT } from '../docker/containers';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';

@@ -1,7 +1,7 @@
 /** Makes this node follow the shared folders of the apps, and tells the other nodes how far it is. */
 import type { FolderRecord, FolderReport } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
-import { isUnderstood } from '../cluster/records';
+import { isUnderstood } from '../cluster/state';
 import { readReported } from '../cluster/peers';
 import { describeProcess, inspectContainer, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { messageOf } from '../errors';

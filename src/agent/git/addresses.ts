@@ -1,7 +1,8 @@
 /** Where an app is reached, for the user's terminal. */
 import { publicPathsTo } from '../../core/model/appPaths';
 import { findSiteHost, internalAddress } from '../../core/model/names';
-import { settingsOf, type State } from '../cluster/records';
+import { settingsOf } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 

@@ -1,6 +1,7 @@
 /** The sshd of a node that has just returned may still know a removed key. So each request is checked against the current records. */
 import type { Agent } from '../apps/agent';
-import { readState, type GitRecord, type State } from '../cluster/records';
+import type { GitRecord } from '../cluster/gitRecord';
+import { readState, type State } from '../cluster/state';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';

@@ -8,7 +8,9 @@ import type { Agent } from '../apps/agent';
 import { hideInDiagnosis, printerOf } from '../apps/hideOutput';
 import { readLastLines } from '../apps/logs';
 import { factsOf } from '../apps/appFacts';
-import { readRelease, type AppRecord, type State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import { readRelease } from '../cluster/releaseRecord';
+import type { State } from '../cluster/state';
 import { AgentError } from '../errors';
 import { reportIfUnexpected } from '../system/unexpected';
 

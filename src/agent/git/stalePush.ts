@@ -2,7 +2,7 @@
 import { contains, describeReleased, isOlder, shortId, type Commit } from '../../core/model/commit';
 import { rollBackSummary } from '../../protocol';
 import { expectedCommits, runningCommit } from '../apps/pushedCommits';
-import { settingsOf, type AppRecord } from '../cluster/records';
+import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import type { PushHistory } from './history';
 

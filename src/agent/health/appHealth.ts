@@ -1,4 +1,4 @@
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import type { Reported } from '../cluster/peers';
 import type { App, Incident } from '../../protocol';
 import { recentEnds } from '../../protocol/recentEnds';

@@ -3,7 +3,7 @@
  * also kill all processes at once when their database is down, so Docker never calls one unhealthy: `HealthWatch` decides.
  */
 import { LIMITS } from '../../protocol/rules';
-import type { Build } from '../cluster/records';
+import type { Build } from '../cluster/releaseRecord';
 import { BUSYBOX, NANOSECONDS as SECONDS, inspectContainer, KILLED } from '../docker/containers';
 import type { Image } from '../docker/images';
 

@@ -1,7 +1,7 @@
 import { joinNames } from '../../core/model/format';
 import type { Handlers } from '../apps/agent';
 import type { Peers } from '../cluster/peers';
-import { readState, type State } from '../cluster/records';
+import { readState, type State } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Input } from '../../protocol';
 import { waitForRouters } from '../router/waitForRouters';

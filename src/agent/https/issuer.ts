@@ -4,7 +4,7 @@ import { pausedHosts } from '../apps/pause';
 import type { ClusterView } from '../cluster/clusterView';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { askPeer, type Peers } from '../cluster/peers';
-import { isUnderstood, readState } from '../cluster/records';
+import { isUnderstood, readState } from '../cluster/state';
 import { patiently } from '../docker/api';
 import { messageOf } from '../errors';
 import { allHosts } from '../router/routes';

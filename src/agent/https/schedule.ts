@@ -1,7 +1,7 @@
 /** When a domain's certificate is ordered, and what the user is told meanwhile. */
 import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/https';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 import type { Certificate } from '../../protocol/https';
 import { MINUTE, DAY } from '../system/timing';
 

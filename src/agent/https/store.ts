@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
-import { isUnderstood, readState } from '../cluster/records';
+import { isUnderstood, readState } from '../cluster/state';
 import { Config, create, createRecord, readConfig, update } from '../cluster/recordStore';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
 import { PEM_LABEL } from '../../protocol/https';

@@ -2,8 +2,9 @@
 import type { Agent } from '../apps/agent';
 import { isChangingMembers } from '../nodes/membership';
 import { claimOnce } from '../cluster/once';
-import { isUnderstood, newId, readApp, readState, type State } from '../cluster/records';
-import { createRecord, update, upsert } from '../cluster/recordStore';
+import { readApp } from '../cluster/appRecord';
+import { newId, createRecord, update, upsert } from '../cluster/recordStore';
+import { isUnderstood, readState, type State } from '../cluster/state';
 import { CronRecord } from '../../protocol/jobs';
 import { removeFromDocker } from '../docker/api';
 import { AgentError, messageOf } from '../errors';

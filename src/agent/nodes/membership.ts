@@ -11,7 +11,7 @@ import { every, MINUTE, SECOND } from '../system/timing';
 import { SWARM_FOLDER } from '../../protocol/upkeep';
 import { readMembers, readOwnSwarm, SwarmNode, updateNode } from '../cluster/members';
 import { hasFailed } from '../cluster/swarmFailure';
-import { createClusterRecord, storeRecovery } from '../cluster/records';
+import { createClusterRecord, storeRecovery } from '../cluster/clusterRecord';
 import type { ClusterView } from '../cluster/clusterView';
 import { FIRST_SETTINGS, storeSwarmSettings } from '../cluster/swarmSettings';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';

@@ -8,7 +8,9 @@ import { mustRun } from '../system/program';
 import { log } from '../system/timing';
 import { recoveryCopyFolder, SWARM_FOLDER } from '../../protocol/upkeep';
 import type { ClusterView } from '../cluster/clusterView';
-import { readRelease, type AppRecord, type State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import { readRelease } from '../cluster/releaseRecord';
+import type { State } from '../cluster/state';
 
 const CONFIG_FOLDER = `${STATE_FOLDER}/config`;
 

@@ -1,7 +1,8 @@
 /** What the cluster knows for the row "Ready for production". */
 import { isStaging, type Certificate } from '../../core/model/https';
 import type { App, Input, Result } from '../../protocol';
-import { updateProduction, type State } from '../cluster/records';
+import { updateProduction } from '../cluster/clusterRecord';
+import type { State } from '../cluster/state';
 
 export const changeProduction = ({ notes, dismiss, bringBack }: Input<'changeProduction'>): Promise<unknown> =>
   updateProduction(({ dismissed, ...stored }) => ({

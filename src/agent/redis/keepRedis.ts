@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { findRedisShortage } from '../../core/model/redis';
 import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
-import { newId } from '../cluster/records';
+import { newId } from '../cluster/recordStore';
 import { updateStore, type RedisReport, type Store } from '../cluster/redisRecord';
 import { messageOf } from '../errors';
 import { Durations, log, MINUTE, repeat, SECOND, sleep } from '../system/timing';

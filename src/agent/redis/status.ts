@@ -2,7 +2,7 @@
 import { findRedisShortage } from '../../core/model/redis';
 import type { RedisStatus } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
-import type { State } from '../cluster/records';
+import type { State } from '../cluster/state';
 import { drainedMember } from '../upkeep/placement';
 import type { NodeSeen } from './plan';
 

@@ -1,5 +1,5 @@
 import type { Agent, Handlers } from '../apps/agent';
-import { removeMover, storeMover, updateMover } from '../cluster/records';
+import { removeMover, storeMover, updateMover } from '../cluster/moverRecord';
 import { patiently } from '../docker/api';
 import { AgentError, messageOf } from '../errors';
 import type { Input } from '../../protocol';

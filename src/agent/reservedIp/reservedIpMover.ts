@@ -1,7 +1,7 @@
 import { JOINED_PATH } from '../../core/model/router';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
-import { updateMover, type MoverRecord } from '../cluster/records';
+import { updateMover, type MoverRecord } from '../cluster/moverRecord';
 import { messageOf } from '../errors';
 import { PORTS } from '../../protocol';
 import { LIMITS } from '../../protocol/rules';

@@ -1,5 +1,6 @@
 import type { AppSettings } from '../../core/model/appSettings';
-import { settingsOf, type AppRecord, type State } from '../cluster/records';
+import { settingsOf, type AppRecord } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';
 
 export interface Server {

@@ -1,5 +1,6 @@
 import type { Agent } from '../apps/agent';
-import type { AppRecord, State } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import type { State } from '../cluster/state';
 import type { Stream } from '../stream';
 
 /** A command for one app, whose key may operate apps. */

@@ -2,7 +2,8 @@
 import { joinNames } from '../../core/model/format';
 import type { App } from '../../protocol';
 import type { Agent } from '../apps/agent';
-import type { GitRecord, State } from '../cluster/records';
+import type { GitRecord } from '../cluster/gitRecord';
+import type { State } from '../cluster/state';
 import { requireFloor } from '../cluster/versions';
 import { AgentError } from '../errors';
 import { nameOfKey, readCurrentState } from '../git/currentKey';

@@ -2,7 +2,7 @@
 import { askDatabase, connectionOf } from '../apps/emptyDatabase';
 import { withLogins } from '../apps/oneOff';
 import { urlsOf } from '../cluster/databaseLinks';
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import type { Stream } from '../stream';

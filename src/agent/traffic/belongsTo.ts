@@ -1,4 +1,4 @@
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import { LABEL, type ListedContainer } from '../docker/containers';
 import { SECOND } from '../system/timing';
 

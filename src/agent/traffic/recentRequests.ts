@@ -1,7 +1,7 @@
 /** Decides whether the visitors of an app get errors now. The app's row and its alert follow this one rule. */
 
 import { MINUTE } from '../system/timing';
-import type { AppRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
 import type { Peers, RecentSummary } from '../cluster/peers';
 import { FAILURE_WINDOW_MS, sumOfSteps, type RequestFailures } from '../../core/model/traffic';
 import type { RequestCounts } from '../router/counting';

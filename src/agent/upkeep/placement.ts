@@ -5,7 +5,8 @@
 import type { Agent } from '../apps/agent';
 import type { Service, Task } from '../apps/services';
 import { HELD_LABEL, updateNode, type SwarmMember } from '../cluster/members';
-import { updateTurn, type AppRecord, type TurnRecord } from '../cluster/records';
+import type { AppRecord } from '../cluster/appRecord';
+import { updateTurn, type TurnRecord } from '../cluster/turnRecord';
 import { Durations, log } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
 import { withoutTurn } from './turn';

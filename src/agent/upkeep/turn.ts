@@ -3,7 +3,7 @@ import { joinNames } from '../../core/model/format';
 import { quorumSize } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
-import { updateTurn, type TurnRecord } from '../cluster/records';
+import { updateTurn, type TurnRecord } from '../cluster/turnRecord';
 import { noQuorum } from '../docker/api';
 import { LABEL, listContainers } from '../docker/containers';
 import { AgentError } from '../errors';

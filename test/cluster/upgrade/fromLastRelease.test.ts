@@ -1,7 +1,7 @@
 /** The last release creates a cluster with every service. Today's build then updates it while all of them are in use. */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
 import type { Bucket } from '../../../src/core/model/backups';
 import type { Operator } from '../../../src/core/operator';

@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { ROOM } from '../../../src/agent/limits/databaseRoom';
 import { BaseMover } from '../../../src/agent/apps/baseMover';
 import { checkRoomBesideBase } from '../../../src/agent/apps/distribute';
-import { createAppRecord, readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/records';
+import { createAppRecord, readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
 import { baseFinder, downloadedFile } from '../../../src/agent/deploy/baseImage';
 import { imageName, tagOf } from '../../../src/agent/deploy/registry';
 import { repeat, SECOND } from '../../../src/agent/system/timing';

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setConfig } from '../../../src/agent/apps/appStreams';
 import { applyServices, removeServices } from '../../../src/agent/apps/services';
-import { readApp, readRelease, updateApp } from '../../../src/agent/cluster/records';
+import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
+import { readRelease } from '../../../src/agent/cluster/releaseRecord';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { removeAbandonedCommands } from '../../../src/agent/apps/oneOff';
-import { removeUnusedReleases, storeRelease, updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
+import { removeUnusedReleases, storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { removeOldRuns } from '../../../src/agent/jobs/container';
 import { newRecord } from '../../../src/agent/jobs/decisions';

@@ -4,14 +4,10 @@ import * as v from 'valibot';
 import { setConfig } from '../../../src/agent/apps/appStreams';
 import { configForBuild, withDatabase, withValues } from '../../../src/agent/apps/databaseValues';
 import { withRelease } from '../../../src/agent/apps/releases';
-import {
-  databaseRecordName,
-  newId,
-  readApp,
-  readRelease,
-  storeRelease,
-  updateApp,
-} from '../../../src/agent/cluster/records';
+import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
+import { databaseRecordName } from '../../../src/agent/cluster/databaseRecord';
+import { newId } from '../../../src/agent/cluster/recordStore';
+import { readRelease, storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
 import { Redactor } from '../../../src/core/model/redact';

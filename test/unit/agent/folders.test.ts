@@ -5,7 +5,7 @@ import type { Agent } from '../../../src/agent/apps/agent';
 import { refuseSqlite, warnOfUploads, warnOfVolumes } from '../../../src/agent/apps/folderMount';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import { serviceTargets } from '../../../src/agent/apps/services';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { fileNameProblem, folderPathProblem } from '../../../src/core/model/folders';
 import type { FolderReport } from '../../../src/protocol/folders';
 import { BUILD } from './fakes/fakeCluster';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { restart, scale } from '../../../src/agent/apps/appStreams';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { warnOfTrouble } from '../../../src/agent/database/server/appTroubles';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { transport } from '../../../src/agent/system/http';

@@ -5,7 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
-import type { State } from '../../../src/agent/cluster/records';
+import type { State } from '../../../src/agent/cluster/state';
 import { choosePort } from '../../../src/agent/git/choosePort';
 import { packCommit } from '../../../src/agent/git/hook';
 import { describeRelease, handlePush } from '../../../src/agent/git/pushes';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isUnderstood, parseState, withLastReadable } from '../../../src/agent/cluster/records';
+import { isUnderstood, parseState, withLastReadable } from '../../../src/agent/cluster/state';
 import { describeChecks } from '../../../src/agent/health/checkSpec';
 import { nextRestartSeconds } from '../../../src/agent/health/crashLoop';
 import { HealthWatch } from '../../../src/agent/health/healthWatch';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { dismissWarning, storeFindings } from '../../../src/agent/checks/warnings';
-import { readState } from '../../../src/agent/cluster/records';
+import { readState } from '../../../src/agent/cluster/state';
 import { transport, type RequestOptions, type Target } from '../../../src/agent/system/http';
 import { handleRequest, parseRequest } from '../../../src/agent/daemon/requests';
 import { installUpdates } from '../../../src/agent/upkeep/installUpdates';

@@ -6,7 +6,7 @@ import { withCurrentCheck } from '../../../src/agent/apps/healthOfRelease';
 import { withRelease, withRestart } from '../../../src/agent/apps/releases';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import { serviceTargets } from '../../../src/agent/apps/services';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { pathCheck, webHealthcheck } from '../../../src/agent/health/checkSpec';
 import { explainUnreachable, parseListeners } from '../../../src/agent/health/listeners';
 import { BUILD } from './fakes/fakeCluster';

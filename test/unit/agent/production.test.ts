@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createClusterRecord, readState, type State } from '../../../src/agent/cluster/records';
+import { createClusterRecord } from '../../../src/agent/cluster/clusterRecord';
+import { readState, type State } from '../../../src/agent/cluster/state';
 import { changeProduction, describeProduction } from '../../../src/agent/production/production';
 import type { App } from '../../../src/protocol';
 import { FakeCluster } from './fakes/fakeCluster';

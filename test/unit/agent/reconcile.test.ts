@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { applyServices } from '../../../src/agent/apps/services';
-import { claimDomain, readApp, removeAppRecord, updateApp, updateTurn } from '../../../src/agent/cluster/records';
+import { readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
+import { claimDomain } from '../../../src/agent/cluster/domainRecord';
+import { updateTurn } from '../../../src/agent/cluster/turnRecord';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { repeat, SECOND } from '../../../src/agent/system/timing';

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
 import { claimOnce } from '../../../src/agent/cluster/once';
-import { claimDomain, readApp, readState, releaseDomain, updateApp } from '../../../src/agent/cluster/records';
+import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
+import { claimDomain, releaseDomain } from '../../../src/agent/cluster/domainRecord';
+import { readState } from '../../../src/agent/cluster/state';
 import { createRecord, RECORD, upsert } from '../../../src/agent/cluster/recordStore';
 import { FakeCluster, type FakeNode } from './fakes/fakeCluster';
 

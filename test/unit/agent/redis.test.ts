@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkValues, withDatabase, withoutReplacedValues } from '../../../src/agent/apps/databaseValues';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { RedisCopy, Store } from '../../../src/agent/cluster/redisRecord';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { planStore, type NodeSeen } from '../../../src/agent/redis/plan';

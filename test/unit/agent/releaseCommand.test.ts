@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BUILD, UNREAD_STREAM } from './fakes/fakeCluster';
-import type { Build, AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
+import type { Build } from '../../../src/agent/cluster/releaseRecord';
 import type { ChangeKind } from '../../../src/agent/apps/changeKind';
 import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
 import { interactivePushOf } from '../../../src/core/model/releaseCommands';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { storeMover } from '../../../src/agent/cluster/records';
+import { storeMover } from '../../../src/agent/cluster/moverRecord';
 import { reservedIpApi } from '../../../src/agent/reservedIp/reservedIpApi';
 import { ReservedIpMover } from '../../../src/agent/reservedIp/reservedIpMover';
 import { repeat, SECOND } from '../../../src/agent/system/timing';

@@ -5,19 +5,13 @@ import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../src/agent/apps/change';
 import { withDatabase } from '../../../src/agent/apps/databaseValues';
 import { folderMounts, mountedFolder } from '../../../src/agent/apps/folderMount';
-import {
-  createAppRecord,
-  readApp,
-  readRelease,
-  readState,
-  storeMover,
-  claimDomain,
-  databaseRecordName,
-  updateApp,
-  createGitRecord,
-  type AppRecord,
-  type State,
-} from '../../../src/agent/cluster/records';
+import { createAppRecord, readApp, updateApp, type AppRecord } from '../../../src/agent/cluster/appRecord';
+import { databaseRecordName } from '../../../src/agent/cluster/databaseRecord';
+import { claimDomain } from '../../../src/agent/cluster/domainRecord';
+import { createGitRecord } from '../../../src/agent/cluster/gitRecord';
+import { storeMover } from '../../../src/agent/cluster/moverRecord';
+import { readRelease } from '../../../src/agent/cluster/releaseRecord';
+import { readState, type State } from '../../../src/agent/cluster/state';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { claimApp, restoreGitKeys } from '../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../src/agent/restore/cluster/endPause';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { Container } from '../../../src/protocol';
 import { Handover } from '../../../src/agent/router/handover';
 import { planRoutes, type Routing } from '../../../src/agent/router/routes';

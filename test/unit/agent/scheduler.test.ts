@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { readState, removeAppRecord } from '../../../src/agent/cluster/records';
+import { removeAppRecord } from '../../../src/agent/cluster/appRecord';
+import { readState } from '../../../src/agent/cluster/state';
 import { readLeaseLeftMs } from '../../../src/agent/jobs/container';
 import { requestRun, startScheduler } from '../../../src/agent/jobs/scheduler';
 import { LABEL } from '../../../src/agent/docker/containers';

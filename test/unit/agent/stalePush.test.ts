@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { checkPush, describeDoubt, refuseOvertaken } from '../../../src/agent/git/stalePush';
 
 const A = 'a'.repeat(40);

@@ -5,7 +5,7 @@ import type { Agent } from '../../../src/agent/apps/agent';
 import { checkRoom } from '../../../src/agent/apps/distribute';
 import type { Task } from '../../../src/agent/apps/services';
 import type { SwarmMember } from '../../../src/agent/cluster/members';
-import type { TurnRecord } from '../../../src/agent/cluster/records';
+import type { TurnRecord } from '../../../src/agent/cluster/turnRecord';
 import { findStuck } from '../../../src/agent/nodes/sessionGuard';
 import { countTwins, planAvailability } from '../../../src/agent/upkeep/placement';
 import { findWork, judgeUpdate, withTurn } from '../../../src/agent/upkeep/turn';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { LEFT_TO_CI } from '../../form';
 import { answering, askedIn, CLUSTER, CONTEXT, textOf } from './computer';

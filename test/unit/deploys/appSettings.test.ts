@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { destroyApp } from '../../../src/agent/apps/appCalls';
-import { settingsOf, updateApp } from '../../../src/agent/cluster/records';
+import { settingsOf, updateApp } from '../../../src/agent/cluster/appRecord';
 import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
 import { stickyModeOf } from '../../../src/core/model/appSettings';
 import { appSettings } from '../../../src/ui/apps/appSettings';

@@ -1,7 +1,7 @@
 /** Two people deploy one app, from the window and with git push. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { LEFT_TO_CI, sample } from '../../form';
 import { answering, askedIn, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';

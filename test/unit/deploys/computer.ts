@@ -8,7 +8,7 @@ import type { TestContext } from 'node:test';
 import * as v from 'valibot';
 import * as vscode from 'vscode';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { AgentError } from '../../../src/agent/errors';
 import { deployCommit } from '../../../src/agent/git/hook';
 import { handlePush, PushRequest } from '../../../src/agent/git/pushes';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type TestContext } from 'node:test';
-import { settingsOf } from '../../../src/agent/cluster/records';
+import { settingsOf } from '../../../src/agent/cluster/appRecord';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
 import { deploy } from '../../../src/agent/apps/deploy';
 import { prepare, releasePrepared } from '../../../src/agent/apps/jointDeploy';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { messageOf } from '../../../src/agent/errors';
 import { MAX_WAITING, waitForTurn } from '../../../src/agent/git/waitForTurn';
 import { SECOND, sleep } from '../../../src/agent/system/timing';

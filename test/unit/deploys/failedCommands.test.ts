@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { usesOnlyOwnDatabases } from '../../../src/agent/apps/emptyDatabase';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';

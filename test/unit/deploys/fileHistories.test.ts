@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { settingsOf } from '../../../src/agent/cluster/records';
+import { settingsOf } from '../../../src/agent/cluster/appRecord';
 import { createRandom } from '../../faults/random.mjs';
 import { IS_LONG, LEFT_TO_CI } from '../../form';
 import { CLUSTER, CONTEXT, textOf, type Computer, type Shown } from './computer';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { adviseOnRelease } from '../../../src/agent/git/pushAdvice';
-import { readState } from '../../../src/agent/cluster/records';
+import { readState } from '../../../src/agent/cluster/state';
 import { adviseOnAnswer, type FailedDeploy } from '../../../src/core/deploy/release/adviseDeploy';
 import { formatLogLine } from '../../../src/core/parse/appLog';
 import { hideInCause } from '../../../src/core/hiding/hideInCause';

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { describeApps } from '../../../src/agent/daemon/status';
-import { readRelease, readState, storeRelease, updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
+import { readRelease, storeRelease } from '../../../src/agent/cluster/releaseRecord';
+import { readState } from '../../../src/agent/cluster/state';
 import { showInfo } from '../../../src/agent/terminal/views';
 import { fitsAnyAddress } from '../../../src/core/deploy/file/anyAddress';
 import { appsRow } from '../../../src/ui/apps/appRows';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp } from '../../../src/agent/cluster/records';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { hashOf } from '../../../src/core/model/hash';
 import { LEFT_TO_CI } from '../../form';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';

@@ -1,7 +1,7 @@
 /** Pushes of an app that the window has deployed before. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp, withSettings } from '../../../src/agent/cluster/records';
+import { updateApp, withSettings } from '../../../src/agent/cluster/appRecord';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

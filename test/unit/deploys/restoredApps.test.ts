@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import { changeApp } from '../../../src/agent/apps/change';
 import { parseContents } from '../../../src/agent/backups/contents';
 import { describeWithoutImage } from '../../../src/agent/backups/saveApps';
-import { readState } from '../../../src/agent/cluster/records';
+import { readState } from '../../../src/agent/cluster/state';
 import { claimApp, savedAppOf } from '../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../src/agent/restore/cluster/endPause';
 import { withConfiguration, withImage } from '../../../src/agent/restore/cluster/finishApp';

@@ -1,7 +1,7 @@
 /** One deis.jsonc, deployed under the name staging, for the tests of what an app sets for itself. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { CLUSTER_NAME } from '../../../src/agent/cluster/records';
+import { CLUSTER_NAME } from '../../../src/agent/cluster/clusterRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { CLUSTER, CONTEXT, textOf, type Files } from './computer';
 import { Dockerfile, open } from './declaredSite';

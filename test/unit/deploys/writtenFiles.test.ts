@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { settingsOf } from '../../../src/agent/cluster/records';
+import { settingsOf } from '../../../src/agent/cluster/appRecord';
 import { shortenDrizzlePush } from '../../../src/core/deploy/guess/frameworks/drizzle';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { IS_LONG, sample } from '../../form';

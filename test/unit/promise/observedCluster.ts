@@ -3,7 +3,7 @@ import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 import type { TestContext } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { settingsOf, updateApp, type AppRecord } from '../../../src/agent/cluster/records';
+import { settingsOf, updateApp, type AppRecord } from '../../../src/agent/cluster/appRecord';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { Computer, type Files } from '../deploys/computer';
 import { MemoryCluster } from '../deploys/memoryCluster';

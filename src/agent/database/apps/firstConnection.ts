@@ -7,7 +7,7 @@ import * as v from 'valibot';
 import { databaseNameOf } from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import { urlsOf } from '../../cluster/databaseLinks';
-import { updateDatabase } from '../../cluster/records';
+import { updateDatabase } from '../../cluster/databaseRecord';
 import { databaseIdOf } from '../../../core/model/databaseNames';
 import { pollRows } from '../pollRows';
 import { reportIfUnexpected } from '../../system/unexpected';

@@ -7,7 +7,7 @@ import { hostname, totalmem } from 'node:os';
 import path from 'node:path';
 import pLimit from 'p-limit';
 import { formatSize, joinNames } from '../../../core/model/format';
-import { newId } from '../../cluster/records';
+import { newId } from '../../cluster/recordStore';
 import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
 import { adviseMoreMemory, databaseNodeMb, MB, readNodeKind } from '../../limits/budget';

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import type { Agent } from '../../apps/agent';
 import type { DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { newId } from '../../cluster/records';
+import { newId } from '../../cluster/recordStore';
 import { log } from '../../system/timing';
 import { updateServer } from './calls';
 import { askEtcd } from './clients';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { formatUtc } from '../../../core/model/jobs';
-import type { AppRecord, State } from '../../cluster/records';
+import type { AppRecord } from '../../cluster/appRecord';
+import type { State } from '../../cluster/state';
 import type { JobDefinition, JobStatus } from '../../../protocol/jobs';
 import { nextDue } from './schedule';
 

@@ -4,7 +4,8 @@ import { withLock } from '../../apps/change';
 import { formerScaleWithoutPause, scaleWithoutPause } from '../../apps/pause';
 import { withRestart } from '../../apps/releases';
 import { ALERTS_NAME, EMPTY_LEDGER } from '../../cluster/alertsRecord';
-import { readState, updateApp, type AppRecord } from '../../cluster/records';
+import { updateApp, type AppRecord } from '../../cluster/appRecord';
+import { readState } from '../../cluster/state';
 import { createRecord } from '../../cluster/recordStore';
 import type { Stream } from '../../stream';
 

@@ -4,7 +4,8 @@ import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/m
 import { formatSize, joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
 import type { Agent } from '../../apps/agent';
-import { readState, type AppRecord, type State } from '../../cluster/records';
+import type { AppRecord } from '../../cluster/appRecord';
+import { readState, type State } from '../../cluster/state';
 import { lifetimeOf } from '../../backups/author';
 import { openRepository } from '../../backups/backupStreams';
 import { CONTENTS_FILE, MAX_CONTENTS_BYTES, parseContents, type Contents, type SavedApp } from '../../backups/contents';

@@ -4,7 +4,7 @@ import type { ClusterBackup } from '../../../core/model/restoreCluster';
 import type { Agent } from '../../apps/agent';
 import { editPaths } from '../../apps/paths';
 import type { Contents } from '../../backups/contents';
-import { readState, type State } from '../../cluster/records';
+import { readState, type State } from '../../cluster/state';
 
 interface SavedPath extends AppPath {
   readonly owner: string;

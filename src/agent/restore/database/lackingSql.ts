@@ -2,7 +2,8 @@
 import { stepNumberOf } from '../../../core/deploy/sql/stepNames';
 import { findOpenSql } from '../../apps/laterSql';
 import { entriesOf, findOpenFiles, READ_RECORD } from '../../apps/sqlRecord';
-import type { AppRecord, ReleaseData } from '../../cluster/records';
+import type { AppRecord } from '../../cluster/appRecord';
+import type { ReleaseData } from '../../cluster/releaseRecord';
 import { runSql } from '../../database/sql';
 import { fallBackTo } from '../../system/unexpected';
 

@@ -1,7 +1,8 @@
 /** The agent's handlers and loops for backups, on the lab's PostgreSQL. Swarm's records are in memory, and this node is the primary. */
 import { Readable } from 'node:stream';
 import type { Agent } from '../../../../src/agent/apps/agent';
-import { databaseRecordName, readState } from '../../../../src/agent/cluster/records';
+import { databaseRecordName } from '../../../../src/agent/cluster/databaseRecord';
+import { readState } from '../../../../src/agent/cluster/state';
 import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { describeBackups, readSettings, storeSettings } from '../../../../src/agent/backups/settings';
 import type { Login } from '../../../../src/agent/database/dumps/load';

@@ -1,7 +1,7 @@
 /** The hourly backup of several databases, with Debian's PostgreSQL, restic and Swift. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { databaseRecordName } from '../../../../src/agent/cluster/records';
+import { databaseRecordName } from '../../../../src/agent/cluster/databaseRecord';
 import { downloadBackup, dumpDatabase, listBackups } from '../../../../src/agent/backups/backupStreams';
 import { Repository } from '../../../../src/agent/backups/repository';
 import { CACHE, limitCache } from '../../../../src/agent/backups/cache';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import { MAX_WAITING } from '../../../../src/agent/alerts/alarms';
 import { describeAlerts } from '../../../../src/agent/alerts/alertCalls';
-import type { AppRecord } from '../../../../src/agent/cluster/records';
+import type { AppRecord } from '../../../../src/agent/cluster/appRecord';
 import { jobsOf } from '../../../../src/agent/jobs/definitions/describeJobs';
 import { addressOf, NODES, Simulation } from './simulation';
 

@@ -6,7 +6,7 @@ import type { Failure } from '../../../../src/agent/alerts/webhook';
 import type { Agent } from '../../../../src/agent/apps/agent';
 import { EMPTY_LEDGER, type AlertsRecord, type Message } from '../../../../src/agent/cluster/alertsRecord';
 import type { Report } from '../../../../src/agent/cluster/peers';
-import type { State } from '../../../../src/agent/cluster/records';
+import type { State } from '../../../../src/agent/cluster/state';
 
 export const NODES = [1, 2, 3, 4, 5];
 export const addressOf = (node: number): string => `10.0.0.${node}`;

@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../../src/agent/apps/change';
 import { FailureWatch } from '../../../../src/agent/checks/failureWatch';
 import { warningsOf } from '../../../../src/agent/checks/warnings';
-import { readApp, updateApp } from '../../../../src/agent/cluster/records';
+import { readApp, updateApp } from '../../../../src/agent/cluster/appRecord';
 import type { GoodAnswers } from '../../../../src/agent/router/goodAnswers';
 import { transport } from '../../../../src/agent/system/http';
 import { repeat, SECOND, sleep } from '../../../../src/agent/system/timing';

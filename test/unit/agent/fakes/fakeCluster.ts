@@ -6,15 +6,9 @@ import type { Agent } from '../../../../src/agent/apps/agent';
 import { withRelease } from '../../../../src/agent/apps/releases';
 import { addressesOf, ClusterView } from '../../../../src/agent/cluster/clusterView';
 import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agent/cluster/peers';
-import {
-  createAppRecord,
-  newId,
-  storeRelease,
-  updateApp,
-  type AppRecord,
-  type Build,
-} from '../../../../src/agent/cluster/records';
-import { RECORD } from '../../../../src/agent/cluster/recordStore';
+import { createAppRecord, updateApp, type AppRecord } from '../../../../src/agent/cluster/appRecord';
+import { newId, RECORD } from '../../../../src/agent/cluster/recordStore';
+import { storeRelease, type Build } from '../../../../src/agent/cluster/releaseRecord';
 import { Outages } from '../../../../src/agent/checks/outages';
 import { ImageStore } from '../../../../src/agent/deploy/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';

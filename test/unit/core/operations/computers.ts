@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { addAccessKey, revokeAccessKey } from '../../../../src/agent/access/accessKeys';
 import type { Agent } from '../../../../src/agent/apps/agent';
-import { createClusterRecord } from '../../../../src/agent/cluster/records';
+import { createClusterRecord } from '../../../../src/agent/cluster/clusterRecord';
 import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../../../../src/agent/access/roster';
 import { AgentError } from '../../../../src/agent/errors';
 import { createOperator } from '../../../../src/core/createOperator';

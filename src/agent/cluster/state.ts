@@ -1,0 +1,107 @@
+/** All records together. Their objects are loose, so that an agent keeps what a newer one has written. */
+import { RedisRecord } from './redisRecord';
+import * as v from 'valibot';
+import { readDocker } from '../docker/api';
+import { DatabaseServerRecord } from './databaseServerRecord';
+import { CertificateRecord, HttpsRecord } from './httpsRecords';
+import { Config, RECORD, recordOf } from './recordStore';
+import { BackupsRecord } from '../../protocol/backups';
+import { AlertsRecord } from './alertsRecord';
+import { RebootsRecord } from './rebootsRecord';
+import { CronRecord } from '../../protocol/jobs';
+import { AppRecord, appName } from './appRecord';
+import { DatabaseRecord, databaseRecordName } from './databaseRecord';
+import { DomainRecord, domainName } from './domainRecord';
+import { ClusterRecord } from './clusterRecord';
+import { GitRecord } from './gitRecord';
+import { TurnRecord } from './turnRecord';
+import { MoverRecord } from './moverRecord';
+
+export const State = v.object({
+  git: v.optional(GitRecord),
+  turn: v.optional(TurnRecord),
+  reboots: v.optional(RebootsRecord),
+  mover: v.optional(MoverRecord),
+  cluster: v.optional(ClusterRecord),
+  apps: v.array(AppRecord),
+  domains: v.array(DomainRecord),
+  databases: v.optional(v.array(DatabaseRecord)),
+  databaseServer: v.optional(DatabaseServerRecord),
+  redis: v.optional(RedisRecord),
+  backups: v.optional(BackupsRecord),
+  alerts: v.optional(AlertsRecord),
+  cron: v.optional(v.array(CronRecord)),
+  https: v.optional(HttpsRecord),
+  certificates: v.optional(v.array(CertificateRecord)),
+  /** The names of the records that are damaged, or that only a newer agent understands. */
+  unreadable: v.optional(v.array(v.string())),
+});
+export type State = v.InferOutput<typeof State>;
+
+const listRecords = (idleMs: number) =>
+  readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
+
+export const readState = async (idleMs = 10_000): Promise<State> => parseState(await listRecords(idleMs));
+
+/** Gives a `readState` for a loop. It parses the records again only if one has changed. */
+export function createStateReader(idleMs: number): () => Promise<State> {
+  let last: { readonly texts: string; readonly state: State } | undefined;
+  return async () => {
+    const configs = await listRecords(idleMs);
+    const texts = configs
+      .map(({ Spec }) => `${Spec.Name} ${Spec.Labels[RECORD]}`)
+      .sort()
+      .join();
+    if (texts !== last?.texts) last = { texts, state: parseState(configs) };
+    return last.state;
+  };
+}
+
+export function parseState(configs: v.InferOutput<typeof Config>[]): State {
+  const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
+  const state = {
+    turn: records.find((record) => v.is(TurnRecord, record)),
+    reboots: records.find((record) => v.is(RebootsRecord, record)),
+    mover: records.find((record) => v.is(MoverRecord, record)),
+    cluster: records.find((record) => v.is(ClusterRecord, record)),
+    git: records.find((record) => v.is(GitRecord, record)),
+    apps: records.filter((record) => v.is(AppRecord, record)),
+    domains: records.filter((record) => v.is(DomainRecord, record)),
+    databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
+    redis: records.find((record) => v.is(RedisRecord, record)),
+    backups: records.find((record) => v.is(BackupsRecord, record)),
+    alerts: records.find((record) => v.is(AlertsRecord, record)),
+    databases: records.filter((record) => v.is(DatabaseRecord, record)),
+    cron: records.filter((record) => v.is(CronRecord, record)),
+    https: records.find((record) => v.is(HttpsRecord, record)),
+    certificates: records.filter((record) => v.is(CertificateRecord, record)),
+  };
+  const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
+  return { ...state, unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
+}
+
+/** An unreadable record may refer to any service, domain, release, image or certificate. Remove what seems unused only if this holds. */
+export const isUnderstood = ({ unreadable = [] }: State): boolean => unreadable.length === 0;
+
+/** Puts the last readable version in the place of each unreadable record, so that routers keep serving its app. */
+export function withLastReadable(state: State, last: State): State {
+  if (isUnderstood(state)) return state;
+  const isUnreadable = (name: string): boolean => state.unreadable?.includes(name) === true;
+  const { certificates = [] } = state;
+  const certified = new Set(certificates.map(({ domain }) => domain));
+  return {
+    ...state,
+    // These are never removed.
+    databaseServer: state.databaseServer ?? last.databaseServer,
+    redis: state.redis ?? last.redis,
+    cluster: state.cluster ?? last.cluster,
+    git: state.git ?? last.git,
+    https: state.https ?? last.https,
+    apps: [...state.apps, ...last.apps.filter(({ name }) => isUnreadable(appName(name)))],
+    domains: [...state.domains, ...last.domains.filter(({ domain }) => isUnreadable(domainName(domain)))],
+    databases: state.databases?.concat(
+      last.databases?.filter(({ app }) => isUnreadable(databaseRecordName(app))) ?? [],
+    ),
+    certificates: [...certificates, ...(last.certificates ?? []).filter(({ domain }) => !certified.has(domain))],
+  };
+}

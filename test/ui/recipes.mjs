@@ -86,9 +86,6 @@ export async function pick(page, label) {
   await quickInput(page).getByRole('option', { name: label }).first().click();
 }
 
-/** The choice that confirms a deploy's plan. Its name may begin with that of its icon. */
-export const DEPLOY = /^[a-z -]*Deploy$/;
-
 /** The labels in the open quick pick. */
 export async function pickLabels(page) {
   await quickInput(page).getByRole('option').first().waitFor();

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { launch, MAX_WAIT_MS } from '../../../scripts/serve/window.mjs';
 import { ROOT } from '../../../scripts/shared/root.mjs';
-import { keepsPictures } from '../../ui/guidePictures.mjs';
+import { keepsPictures, saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { switchableDocker } from './docker.mjs';
 
@@ -16,13 +16,6 @@ const VIEWPORT = { width: 1360, height: 900 };
 /** The browser keeps secrets by port. The rig has a network of its own, so this one is free. */
 const PORT = '18080';
 
-/** VS Code's own lists, progress bars and icons violate these rules, regardless of their content. */
-const RULES_OF_VS_CODE = [
-  'aria-allowed-attr',
-  'aria-progressbar-name',
-  'aria-prohibited-attr',
-  'label-content-name-mismatch',
-];
 
 const COMMANDS = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8')).contributes.commands;
 
@@ -36,6 +29,10 @@ export class UserWindow {
     const folder = path.join(home, 'guestbook');
     fs.mkdirSync(folder, { recursive: true });
     await promisify(execFile)(process.execPath, [path.join(ROOT, 'scripts/build/package.mjs')], { cwd: home });
+    // A dialog blocks the palette, so its pictures change the theme in this file.
+    const machine = path.join(home, 'server/data/Machine');
+    fs.mkdirSync(machine, { recursive: true });
+    fs.writeFileSync(path.join(machine, 'settings.json'), '{}');
     const launched = await launch({
       vsix: path.join(home, 'deis-cheap-cluster.vsix'),
       extension: path.join(ROOT, 'test/fixtures/toolCaller'),
@@ -50,12 +47,13 @@ export class UserWindow {
     });
     story.after(launched.close);
     launched.context.setDefaultTimeout(MINUTE);
-    const window = new UserWindow(story, home, launched.page);
+    const window = new UserWindow(story, home, launched);
     await window.#answerWhichApp();
     return window;
   }
 
-  constructor(story, home, page) {
+  constructor(story, home, { page, server }) {
+    this.server = server;
     this.story = story;
     this.home = home;
     this.page = page;
@@ -200,11 +198,6 @@ export class UserWindow {
     return await ui.webview(this.page).locator('body').innerText();
   }
 
-  async violationsIn(selector) {
-    const violations = await ui.accessibilityViolations(this.page, selector);
-    return violations.filter(({ rule }) => !RULES_OF_VS_CODE.includes(rule));
-  }
-
   screenshot(name) {
     return this.page.screenshot({ path: path.join(ROOT, `test-results/screenshots/window-${name}.png`) });
   }
@@ -214,6 +207,10 @@ export class UserWindow {
       await ui.setTheme(this.page, theme);
       await look(theme);
     }
+  }
+
+  saveDialogInAllThemes(name) {
+    return saveWindow(this, `window-${name}`);
   }
 
   async saveInAllThemes(name) {

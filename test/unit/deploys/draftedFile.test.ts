@@ -38,9 +38,9 @@ describe('The drafted deis.jsonc', () => {
       'index.js': "require('multer')({ dest: folder });",
       'schema.sql': "CREATE TABLE users (password text);\nINSERT INTO users (password) VALUES ('admin');\n",
     };
-    const { text } = await draft(t, files, 'Edit as File');
-    assert.match(text, /\/\/ "init": .*because schema\.sql inserts rows.*stays empty/);
-    assert.match(text, /\/\/ "uploads": .*only an example.*cloudinary/);
+    const { text } = await draft(t, files, "Don't Run It", 'Edit as File');
+    assert.match(text, /\/\/ "init": .*because schema\.sql inserts rows/);
+    assert.match(text, /\/\/ "uploads": .*only an example/);
   });
 
   it('explains the address "/."', async (t) => {
@@ -54,10 +54,10 @@ describe('The drafted deis.jsonc', () => {
     assert.match((await draft(t, files, 'Edit as File')).text, /"VITE_API_URL": "\/\.".* \/\/ .*own address/);
   });
 
-  it('offers a secret that the user has left empty, and does not ask for it again', async (t) => {
+  it('keeps a secret that the user has left empty, and does not ask for it again', async (t) => {
     const compose = "services: { web: { build: ., ports: ['80:80'], environment: { STRIPE_KEY: '${STRIPE_KEY:?}' } } }";
     const { computer, text } = await draft(t, { Dockerfile, 'compose.yaml': compose }, 'Deploy', '');
-    assert.match(text, /\/\/ .*"STRIPE_KEY": \{ "ask": true \}/);
+    assert.match(text, /"STRIPE_KEY": \{ "ask": true \}/);
     assert.equal(textOf(askedIn(await computer.deploy())), '');
   });
 });

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { Plan } from '../../../src/ui/tools/folderPlan';
+import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
-import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
+import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown, type User } from './computer';
 import { BROKEN, MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
@@ -32,13 +33,21 @@ async function open(t: TestContext, files: Files) {
   return { cluster, computer, program };
 }
 
+/** This user never sees the button that sends .env, which would be the first. */
+const withoutEnv =
+  (user: User): User =>
+  (shown) =>
+    user({ ...shown, choices: shown.choices.filter((choice) => !choice.endsWith('.env')) });
+
+const fileOf = ({ folder }: Computer): string => readFileSync(path.join(folder, 'deis.jsonc'), 'utf8');
+
 const choicesIn = (shown: readonly Shown[]): string => shown.flatMap(({ choices }) => choices).join();
 
 describe("The plan before an app's first release", () => {
   it('sets up a Compose project with one confirmation, and the next deploy asks nothing', async (t) => {
     const { cluster, computer } = await open(t, PROJECT);
-    await computer.deploy('', answering('Cancel'));
-    assert.deepEqual(cluster.records, []);
+    await computer.deploy();
+    assert.deepEqual([cluster.records, readdirSync(computer.folder).includes('deis.jsonc')], [[], false]);
 
     const first = await computer.deploy('', answering('Deploy with .env'));
 
@@ -65,19 +74,30 @@ describe("The plan before an app's first release", () => {
     assert.deepEqual(askedIn(await computer.deploy()), []);
   });
 
-  it('lets the user change lines, and asks for a required value instead of sending .env', async (t) => {
+  it('lets the user change the name, and asks for a required value instead of sending .env', async (t) => {
     const { cluster, computer } = await open(t, PROJECT);
-    const changes = ['1 jobs', 'number', '4', 'PostgreSQL', 'Leave Out', 'Private app', 'Leave Out'];
 
-    const shown = await computer.deploy('', answering(...changes, 'App shop', 'store', 'Deploy Without', 'typed'));
+    const shown = await computer.deploy('', withoutEnv(answering('Change Name', 'store', 'Deploy', 'typed')));
 
-    assert.match(textOf(shown, 'input'), /TOKEN for store/);
+    assert.match(textOf(shown, 'input'), /TOKEN for store The project has no usable value for it\./);
     assert.deepEqual(
-      cluster.records.map(({ name, database, scale, configNames }) => [name, database, scale, configNames]),
-      [['store', undefined, { web: 3, jobs: 4 }, ['SECRET_KEY', 'SITE_URL', 'TOKEN']]],
+      cluster.records.map(({ name }) => name),
+      ['store', 'store-api'],
     );
-    assert.equal(cluster.running('store')?.env['TOKEN'], 'typed');
+    const { TOKEN, COLOUR } = await computer.readConfig('store');
+    assert.deepEqual([TOKEN, COLOUR], ['typed', undefined]);
     assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('deploys what the user has changed after Edit as File', async (t) => {
+    const { cluster, computer } = await open(t, PROJECT);
+    await computer.deploy('', answering('Edit as File'));
+    assert.deepEqual(cluster.records, []);
+    computer.write({ 'deis.jsonc': fileOf(computer).replace('"command": "work hard"', '"count": 4, $&') });
+
+    await computer.deploy('', answering('Deploy with .env'));
+
+    assert.deepEqual(cluster.record('shop').scale, { web: 3, jobs: 4 });
   });
 
   it('deploys a folder with only a Compose file, and remembers it', async (t) => {
@@ -98,14 +118,48 @@ describe("The plan before an app's first release", () => {
     assert.match(textOf(await computer.deploy(), 'document'), /FROM nginx/);
     assert.deepEqual(readdirSync(computer.folder), ['.git', 'index.html']);
 
-    await computer.deploy('', answering('Write a Dockerfile', 'Write and Edit'));
+    await computer.deploy('', answering('Edit as File'));
 
-    assert.deepEqual([existsSync(path.join(computer.folder, 'Dockerfile')), cluster.records], [true, []]);
+    assert.deepEqual(readdirSync(computer.folder), ['.dockerignore', '.git', 'Dockerfile', 'deis.jsonc', 'index.html']);
+    assert.deepEqual(cluster.records, []);
+  });
+
+  it('writes nothing if the user cancels the new cluster', async (t) => {
+    const { computer } = await open(t, { 'index.html': '' });
+    const display = { step: (_: string, work: (context: typeof CONTEXT) => unknown) => work(CONTEXT) };
+    const questions = {
+      confirmDraft: async () => ({ choice: 'accepted', values: new Map(), isSaved: true }),
+      createCluster: () => Promise.reject(new Error('Cancelled')),
+    };
+    const request = { usesPlan: true, cluster: undefined, app: 'shop', source: { kind: 'docker', folder: computer.folder } } as const;
+
+    await assert.rejects(computer.core.deploys.run(request, { display, questions } as never), /Cancelled/);
+
+    assert.deepEqual(readdirSync(computer.folder), ['.git', 'index.html']);
+  });
+
+  it('asks which Dockerfile to write for a folder with two kinds of app', async (t) => {
+    const { computer } = await open(t, {
+      'package.json': '{ "scripts": { "start": "node a.js" } }',
+      'a.js': '',
+      'go.mod': 'module shop',
+      'main.go': 'package main\nfunc main() {}',
+    });
+    for (const [kind, image] of Object.entries({ Go: /FROM golang/, Node: /FROM node/ }))
+      assert.match(textOf(await computer.deploy('', answering(kind)), 'document'), image);
+  });
+
+  it('writes the port that the user has entered into the file', async (t) => {
+    const { cluster, computer } = await open(t, { Dockerfile: 'FROM busybox\nCMD ["serve"]\n' });
+    await computer.deploy('', answering('Deploy', '7000'));
+
+    assert.match(fileOf(computer), /"port": 7000/);
+    assert.equal(cluster.running('shop')?.env['PORT'], '7000');
   });
 
   it('adds no database if a build fails, and Deploy Again asks nothing twice', async (t) => {
     const { cluster, computer } = await open(t, { ...PROJECT, [BROKEN]: '' });
-    const first = answering('Deploy Without', 'typed');
+    const first = withoutEnv(answering('Deploy', 'typed'));
     function mendThenRetry(shown: Shown): string | undefined {
       if (shown.kind !== 'error') return first(shown);
       assert.deepEqual([cluster.record('shop').database, cluster.running('shop-api')], [undefined, undefined]);
@@ -117,7 +171,7 @@ describe("The plan before an app's first release", () => {
 
     assert.deepEqual(
       askedIn(shown).map(({ kind }) => kind),
-      ['list', 'input', 'error'],
+      ['dialog', 'input', 'error'],
     );
     assert.deepEqual(
       [cluster.running('shop')?.env['TOKEN'], cluster.record('shop').scale],
@@ -130,16 +184,43 @@ describe("The plan before an app's first release", () => {
     const compose = 'services:\n  web: { build: ., depends_on: [db] }\n  db: { image: mysql }';
     const { cluster, computer, program } = await open(t, { Dockerfile, 'compose.yaml': compose });
 
-    assert.match(choicesIn(await computer.deploy()), /Deploy Anyway.*db \(mysql\) can't run here/);
+    const [{ text, choices } = assert.fail()] = askedIn(await computer.deploy());
+    assert.match(text, /with this plan\?\nWon't work: The service db \(mysql\) can't run here/);
+    assert.deepEqual(choices, ['Deploy Anyway', 'Edit as File', 'Change Name…', 'Ask Coding Agent']);
+    assert.match(JSON.stringify(await computer.call(showPlan, { folder: computer.folder })), /"refusals":.*mysql/);
     await assert.rejects(program(), /Nothing was created\. The service db/);
     assert.deepEqual(cluster.records, []);
   });
 
-  it('is given to a program without values, which can apply it again after a failure', async (t) => {
+  it("can only be edited if deis.jsonc can't say it", async (t) => {
+    const compose = `services: { web: { build: ., ports: [80], environment: { TEXT: ${'a'.repeat(200_000)} } } }`;
+    const { computer, program } = await open(t, { Dockerfile, 'compose.yaml': compose });
+
+    const [{ text, choices } = assert.fail()] = askedIn(await computer.deploy());
+    assert.match(text, /can't be deployed with this plan.*The drafted file has a mistake/s);
+    assert.deepEqual(choices, ['Edit as File', 'Ask Coding Agent']);
+    await assert.rejects(program(), /Nothing was created\. The drafted file has a mistake/);
+  });
+
+  it('refuses a program the loss of a volume where a shared folder needs a bucket', async (t) => {
+    const compose = 'services: { web: { build: ., ports: [80], volumes: ["uploads:/app/uploads"] } }';
+    const { cluster, computer } = await open(t, { Dockerfile, 'compose.yaml': compose });
+    const display = { step: (_: string, work: (context: typeof CONTEXT) => unknown) => work(CONTEXT) } as never;
+    const { core, folder } = computer;
+    const source = { kind: 'docker', folder } as const;
+    const request = { usesPlan: true, cluster: core.snapshot() as never, app: 'shop', source, lacksBucket: true } as const;
+
+    const deployed = core.deploys.run(request, { display, questions: programQuestions(core.databases as never, display) });
+
+    await assert.rejects(deployed, /Nothing was created\. The files in \/app\/uploads would be lost/);
+    assert.deepEqual(cluster.records, []);
+  });
+
+  it('is given to a program without the values of .env, which can apply it again after a failure', async (t) => {
     const { cluster, computer, program } = await open(t, PROJECT);
     const plan = (await computer.call(showPlan, { folder: computer.folder })) as Plan;
     assert.deepEqual([plan.app, plan.missing, plan.refusals], ['shop', ['TOKEN'], []]);
-    assert.doesNotMatch(JSON.stringify(plan), /secret-|localhost:|\/v1/);
+    assert.doesNotMatch(JSON.stringify(plan), /secret-|localhost:/);
     await assert.rejects(program(), /required values are missing: TOKEN\./);
     await assert.rejects(program({ plan: true, port: 80 }), /"plan" can only/);
     assert.deepEqual(cluster.records, []);
@@ -173,7 +254,7 @@ describe("The plan before an app's first release", () => {
     assert.deepEqual([cluster.record('shop').releases.length, cluster.running('shop-api')], [2, undefined]);
   });
 
-  it('asks for the key of a database that was kept, and does not offer to deploy without a .env that the build gets', async (t) => {
+  it('asks for the key of a database that was kept, and offers the one of .env', async (t) => {
     const { computer, program } = await open(t, {
       Dockerfile: `${Dockerfile}COPY . .`,
       'package.json': '{"dependencies":{"pg":"8"}}',
@@ -181,10 +262,10 @@ describe("The plan before an app's first release", () => {
     });
     computer.core.keptData.push('shop');
 
-    const choices = choicesIn(await computer.deploy());
+    const shown = await computer.deploy('', withoutEnv(answering('Deploy')));
 
-    assert.match(choices, /Deploy with \.env.*Ask for SECRET_KEY, because existing data/);
-    assert.doesNotMatch(choices, /Without \.env/);
+    assert.match(choicesIn(shown), /^Deploy with \.env,Deploy,/);
+    assert.match(textOf(shown, 'input'), /SECRET_KEY for shop shop has a database already/);
     await assert.rejects(program(), /required values are missing: SECRET_KEY/);
   });
 
@@ -197,6 +278,61 @@ describe("The plan before an app's first release", () => {
       cluster.records.map(({ name, configNames, database }) => [name, configNames, database]),
       [['shop', [], undefined]],
     );
+  });
+});
+
+describe('A first deploy with .env', () => {
+  const PG = { Dockerfile, 'package.json': '{"dependencies":{"pg":"8"}}' };
+  const OUTSIDE = 'postgres://me:mine@db.example.net/shop';
+
+  for (const [answer, isOwn] of Object.entries({ 'A New One': false, 'My Own Server': true }))
+    it(`uses the database that the owner has chosen with "${answer}"`, async (t) => {
+      const { cluster, computer } = await open(t, { ...PG, '.env': `DATABASE_URL=${OUTSIDE}\nCOLOUR=red` });
+
+      await computer.deploy('', answering(answer, 'Deploy with .env'));
+
+      assert.equal(cluster.running('shop')?.env['DATABASE_URL'] === OUTSIDE, isOwn);
+      assert.equal(cluster.record('shop').database === undefined, isOwn);
+      assert.doesNotMatch(fileOf(computer), /mine|example\.net|red/);
+    });
+
+  it('sends a value that beats the draft, and then asks before a script that would reach that server', async (t) => {
+    const { cluster, computer } = await open(t, {
+      ...PG,
+      Dockerfile: `${Dockerfile}COPY . .`,
+      '.dockerignore': '.env',
+      '.env': 'DB_HOST=localhost\nOLD_DB_HOST=old.example.net',
+      'db/init.js': "new Pool({ host: process.env.OLD_DB_HOST }).query('DROP TABLE a; CREATE TABLE a (id int)');",
+    });
+
+    const shown = await computer.deploy('', answering('Deploy with .env', "Don't Run It"));
+
+    assert.match(textOf(shown, 'list'), /Run "node db\/init.js"/);
+    assert.equal(cluster.running('shop')?.env['OLD_DB_HOST'], 'old.example.net');
+    assert.match(fileOf(computer), /\/\/ "init"[^]*"OLD_DB_HOST": \{ "ask": true/);
+  });
+
+  it("sends what Compose takes from another file, with the cluster's addresses", async (t) => {
+    const { computer } = await open(t, {
+      ...PROJECT,
+      'compose.yaml': PROJECT['compose.yaml'].replace('build: .\n', 'build: .\n    env_file: web.env\n'),
+      'web.env': "HOOK=http://api:3000/hook\nTEXT='${{api.url}}'",
+    });
+
+    await computer.deploy('', answering('Deploy with .env'));
+
+    const { HOOK, TEXT } = await computer.readConfig('shop');
+    assert.deepEqual([HOOK, TEXT], ['http://shop-api.internal:3000/hook', '${{api.url}}']);
+  });
+
+  it('gives the app the values of a Compose file that git ignores, but keeps them out of the file', async (t) => {
+    const compose = 'services: { web: { build: ., ports: [80], environment: { REGION: hidden-1 } } }';
+    const { cluster, computer } = await open(t, { Dockerfile, 'compose.yaml': compose, '.gitignore': 'compose.yaml' });
+
+    assert.equal(askedIn(await computer.deploy('', answering('Deploy'))).length, 1);
+
+    assert.equal(cluster.running('shop')?.env['REGION'], 'hidden-1');
+    assert.match(fileOf(computer), /"REGION": \{ "ask": true/);
   });
 });
 

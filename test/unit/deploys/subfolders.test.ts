@@ -1,5 +1,7 @@
 /** The life of a site whose pages and API are in subfolders. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { LEFT_TO_CI } from '../../form';
 import { compose, Dockerfile } from '../core/deploy/plans';
@@ -28,7 +30,15 @@ async function deployed(t: TestContext, files: Files = SITE, ...answers: string[
   return opened;
 }
 
-/** Its user has left deis.jsonc out of the plan. */
+async function deployedAfterEdit(t: TestContext, from: string, to: string) {
+  const opened = await open(t, SITE);
+  const { computer } = opened;
+  await computer.deploy('', answering('Edit as File'));
+  computer.write({ 'deis.jsonc': readFileSync(path.join(computer.folder, 'deis.jsonc'), 'utf8').replace(from, to) });
+  assert.match(textOf(await computer.deploy('', answering('Deploy'))), /is running/);
+  return opened;
+}
+
 async function deployedWithoutFile(t: TestContext, files: Files = SITE, ...answers: string[]) {
   const opened = await open(t, files);
   opened.computer.writesAppFile = false;
@@ -47,7 +57,7 @@ describe('A site in subfolders', LEFT_TO_CI, () => {
   });
 
   it('keeps the paths that the user has entered, and asks nothing at the next deploy', async (t) => {
-    const { computer, running, paths } = await deployed(t, SITE, 'Send /api', 'Change the paths', '/rest');
+    const { computer, running, paths } = await deployedAfterEdit(t, '"/api"', '"/rest"');
     computer.write(code(2));
 
     assert.deepEqual(askedIn(await computer.deploy()), []);
@@ -56,7 +66,7 @@ describe('A site in subfolders', LEFT_TO_CI, () => {
   });
 
   it('keeps its API closed if the user has left out the paths', async (t) => {
-    const { computer, paths } = await deployed(t, SITE, 'Send /api', 'Leave Out');
+    const { computer, paths } = await deployedAfterEdit(t, '"paths"', '// "paths"');
 
     assert.deepEqual(askedIn(await computer.deploy()), []);
     assert.deepEqual(paths() ?? [], []);
@@ -185,14 +195,14 @@ describe('A site whose pages a server renders', () => {
     it(`follows the answer "${answer}", and does not ask again`, async (t) => {
       const { computer, paths } = await open(t, BY_PATH);
 
-      assert.match(textOf(await computer.deploy('', answering('Deploy', answer))), /May everyone on the internet call/);
+      assert.match(textOf(await computer.deploy('', answering(answer, 'Deploy'))), /May everyone on the internet call/);
       assert.deepEqual(askedIn(await computer.deploy()), []);
       assert.deepEqual(paths() ?? [], wanted);
     });
 
   it('gives an API without a prefix its own address after a yes', async (t) => {
     const { cluster, computer } = await open(t, BY_VALUE);
-    await computer.deploy('', answering('Deploy', 'Make It Public'));
+    await computer.deploy('', answering('Make It Public', 'Deploy'));
 
     assert.deepEqual(askedIn(await computer.deploy()), []);
     assert.notEqual(cluster.record('shop-api').settings?.isPrivate, true);
@@ -202,7 +212,7 @@ describe('A site whose pages a server renders', () => {
   it('keeps the API private for a program, which gets a warning', async (t) => {
     const { cluster, computer, running } = await open(t, BY_VALUE);
 
-    assert.match(textOf(await computer.deployAsProgram('shop')), /shop-api stays private/);
+    assert.match(textOf(await computer.deployAsProgram('shop')), /The API stays private/);
     assert.deepEqual([running(), cluster.record('shop-api').settings?.isPrivate], [['pages 1', 'api 1'], true]);
     assert.equal((await computer.readConfig('shop'))['NEXT_PUBLIC_API_URL'], 'http://shop-api.internal');
   });

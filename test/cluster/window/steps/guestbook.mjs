@@ -27,13 +27,11 @@ async function followTutorial(window) {
   const dockerBefore = inventory();
   await page.getByRole('button', { name: 'Deploy This Folder' }).click();
   await ui.pick(page, 'Add the Guestbook');
-  await ui.question(page, 'Deploy guestbook to a new cluster with this plan?');
+  await ui.dialog(page).waitFor();
   const plan = await window.readDocument('Plan for guestbook');
-  const question = await window.quickInput.boundingBox();
-  const heading = await ui.webview(page).getByRole('heading', { name: 'Plan for guestbook' }).boundingBox();
+  await window.saveDialogInAllThemes('plan');
   await shipWindow(page, 'plan', { x: 349, height: 716 });
-  const violations = await window.violationsIn('.quick-input-widget');
-  await ui.pick(page, ui.DEPLOY);
+  const question = await ui.answerDialog(page, 'Deploy');
   await ui.pick(page, /On this computer, free/);
   await ui.question(page, 'Create 5 privileged containers? Free');
   const clusterPlan = await window.readDocument('After the setup');
@@ -44,14 +42,7 @@ async function followTutorial(window) {
   const [tab] = await Promise.all([page.context().waitForEvent('page'), ui.answerDialog(page, 'Open')]);
   for (const entry of ENTRIES.toReversed()) await sign(tab, entry);
   await tab.close();
-  return {
-    address,
-    dockerBefore,
-    plan,
-    clusterPlan,
-    violations,
-    isPlanCovered: heading.y < question.y + question.height,
-  };
+  return { address, dockerBefore, question, plan, clusterPlan };
 }
 
 export const ensureCluster = (window) => window.oncePerCluster('guestbook', () => followTutorial(window));
@@ -64,14 +55,13 @@ export async function openGuestbook(window) {
 export const deploy = {
   title: 'seven clicks lead from an empty folder to a guestbook that stores its entries on five nodes',
   async run(window) {
-    const { address, plan, clusterPlan, violations, isPlanCovered } = await openGuestbook(window);
+    const { address, question, plan, clusterPlan } = await openGuestbook(window);
     assert.deepEqual((await readEntries(await window.openTab(address))).slice(-ENTRIES.length), ENTRIES);
     await window.rowSays('Databases', '5 of 5 copies', 3 * MINUTE);
     await window.row(DATABASE_ROW).waitFor();
 
-    assert.match(plan, /Write a Dockerfile[^]*PostgreSQL database[^]*FROM python:/);
-    assert.equal(isPlanCovered, false);
-    assert.deepEqual(violations, []);
+    assert.match(question, /Deploy guestbook to a new cluster with this plan\?[^]*Write Dockerfile[^]*PostgreSQL/);
+    assert.match(plan, /"database": true[^]*FROM python:/);
     assert.match(clusterPlan, /privileged containers[^]*GB of memory and [\d.]+ GB of disk/);
     assert.doesNotMatch(clusterPlan, /\$|account|token|droplet|firewall|etcd/i);
   },

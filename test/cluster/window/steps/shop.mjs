@@ -21,10 +21,15 @@ async function openShop(window) {
   await window.openFolder('shop', 'plans/shop');
   const address = await window.oncePerCluster('shop', async () => {
     await window.run('Deploy This Folder');
+    await ui.dialog(window.page).waitFor();
+    await window.saveDialogInAllThemes('plan-of-shop');
+    await ui.answerDialog(window.page, 'Edit as File');
+    await window.editorShows(/"version":\s1/);
     // The plan only offers this line, because the image has a stand-in for Prisma.
-    await ui.pick(window.page, 'Release command');
-    await ui.pick(window.page, /Add$/);
-    await ui.pick(window.page, 'Deploy with .env');
+    const file = window.file('shop/deis.jsonc');
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('// "init":', '"init":'));
+    await window.run('Deploy This Folder');
+    await ui.answerDialog(window.page, 'Deploy with .env');
     return await window.released();
   });
   await window.rowSays(/^shop/, 'running');

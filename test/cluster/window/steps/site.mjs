@@ -17,9 +17,9 @@ export async function openSite(window) {
   await window.openFolder('notes', 'real/notes-site');
   return await window.oncePerCluster('notes', async () => {
     await window.run('Deploy This Folder');
-    await ui.question(window.page, 'with this plan?');
-    await window.screenshot('plan-of-site');
-    await ui.pick(window.page, ui.DEPLOY);
+    await ui.dialog(window.page).waitFor();
+    await window.saveDialogInAllThemes('plan-of-site');
+    assert.match(await ui.answerDialog(window.page, 'Deploy'), /with this plan\?[^]*This makes notes-api public/);
     return await window.released();
   });
 }

@@ -190,7 +190,7 @@ describe('A plan', () => {
     assert.deepEqual(made.values, { B: 'usual', C: 'none' });
     assert.doesNotMatch(made.draft.text + made.leftOut + made.forProgram, /private-/);
     assert.match(made.leftOut, /localhost.*: LOCAL/);
-    assert.deepEqual(await withEnv(made), { A: 'private-1', B: 'usual', C: 'none', D: 'private-3' });
+    assert.deepEqual(await withEnv(made), { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
   });
 
   it('names the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {

@@ -221,10 +221,6 @@ describe('A table script', () => {
     'an argument that it does not get': withPool("new Pool({ host: process.argv[2] || 'db.example.net' })"),
     'a value that it overwrites': withPool(`process.env.DATABASE_URL = saved.url;\n${OWN_POOL}`),
     'a client that is not known': withPool("module.exports = require('our-database');"),
-    'a host in a .env that is sent': withPool(PARTS, {
-      '.env': 'RDS_HOSTNAME=db.example.net',
-      ...compose('web: { build: . }', 'db: { image: postgres }'),
-    }),
     'a .env that the image gets': withPool(OWN_POOL, { '.env': 'A=1', '.dockerignore': '' }),
     'settings in Python': inPython('psycopg2.connect(**load_settings())'),
   };

@@ -28,20 +28,18 @@ describe('What the user wrote wins', () => {
       DB_POOL_NAME: 'main',
     };
     const made = await planOf(t, { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) });
-    const generated = { generate: true };
-    assert.deepEqual(await withEnv(made), { ...own, ENCRYPTION_KEY: generated, SECRET_KEY: generated });
+    assert.deepEqual(await withEnv(made), { ...own, ENCRYPTION_KEY: { generate: { bytes: 16 } }, SECRET_KEY: { generate: true } });
   });
 
-  it('uses their own database instead of adding one, and asks for the key of its data', async (t) => {
+  it('uses their own database instead of adding one if they say so', async (t) => {
     const own = { DB_HOST: 'db.invalid', DB_USER: 'me', DB_PASSWORD: 'mine' };
     const files = { ...PG, '.env': envFile(own), '.env.example': 'SECRET_KEY=' };
     const usual = await planOf(t, files);
     assert.match(usual.asked, /^DB_HOST in .env leads to a server outside the cluster/);
-    assert.equal(usual.values['DB_PASSWORD'], '${{database.password}}');
+    assert.equal((await withEnv(usual))['DB_PASSWORD'], '${{database.password}}');
 
     const outside = await answered(usual, 1);
-    assert.deepEqual([await withEnv(outside), outside.app.database], [own, undefined]);
-    assert.ok(outside.missing.includes('SECRET_KEY'));
+    assert.deepEqual([await withEnv(outside), outside.app.database], [{ ...own, SECRET_KEY: { generate: true } }, undefined]);
     assert.doesNotMatch(outside.draft.text, /db\.invalid|mine/);
   });
 

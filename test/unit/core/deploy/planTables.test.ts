@@ -216,8 +216,11 @@ describe('A member of a workspace that is deployed alone', () => {
   const chosenWith = async (t: TestContext, files: Files) =>
     (await planIn(`${await folderOf(t, { ...WORKSPACE, ...files })}/api`)).chosen;
 
-  it("gets its sibling's SQL", async (t) => {
-    assert.match(await chosenWith(t, { 'db/schema.sql': USERS }), /"sql": \["..\/db\/schema.sql/);
+  it("is told how to get its sibling's SQL", async (t) => {
+    const { warnings } = await planIn(`${await folderOf(t, { ...WORKSPACE, 'db/schema.sql': USERS })}/api`);
+    assert.match(warnings, /^..\/db\/schema.sql is not applied.*deploy the root of the workspace/);
+    const ofRoot = await planIn(await folderOf(t, { ...WORKSPACE, 'db/schema.sql': USERS }));
+    assert.deepEqual((await readInit(ofRoot)).run, ['db/schema.sql']);
   });
 
   it("gets its sibling's script", async (t) => {

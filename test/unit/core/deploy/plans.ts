@@ -87,7 +87,7 @@ export async function withEnv({ folder, file, draft, values, missing }: Made) {
   const secrets = missing.map((name) => ({ name }));
   const receivers = nameApps(file, 'shop').map((declared) => ({ declared, live: NO_APP, secrets, draft: undefined }));
   const offered = (await offerOwnValues(folderReader, folder, receivers, assert.fail)).at(-1)?.values ?? [];
-  const sent = [...draft.apps.flatMap((each) => each.serviceValues), ...offered.filter(({ withheld }) => !withheld)];
+  const sent = [...draft.apps.flatMap((each) => each.envValues), ...offered.filter(({ withheld }) => !withheld)];
   return { ...values, ...Object.fromEntries(sent.map(({ name, value }) => [name, value])) };
 }
 

@@ -3,7 +3,7 @@ import { isDeployFailure } from '../../../model/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
 import { isReadWith } from '../../env/ownRules';
-import type { OwnChoice } from '../../file/ownValues';
+import type { OwnChoice, OwnValue } from '../../file/ownValues';
 import { refersToStore } from '../../file/references';
 import { withoutLine } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
@@ -26,6 +26,8 @@ export interface Drafted {
 export interface ComparedDraft extends ProposedDraft {
   /** Undefined if the draft can't be deployed as it is. */
   readonly compared: ComparedFile | undefined;
+  /** With what the owner has set in the cluster. */
+  readonly drafted: Drafted;
   /** The rules' notes on each app, by its name. */
   readonly sheets: Sheets;
 }
@@ -70,12 +72,16 @@ function readOwn({ apps }: ComparedFile): Map<string, Set<string>> {
   );
 }
 
-/** Adds what Compose takes from other files than the usual ones, or under another name. */
-function withServiceValues({ ownValues, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
+/** Each app is offered only what it gets on the developer's computer, also if only the rules of the draft have found it. */
+function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
+  const isMeant = ({ app, name, isAsked }: OwnValue): boolean => isAsked || sheets.get(app)?.envNames.has(name) === true;
+  const ownValues = all
+    .map((choice) => ({ ...choice, values: choice.values.filter(isMeant) }))
+    .filter(({ values }) => values.length > 0);
   const isOffered = (app: string, name: string): boolean =>
     ownValues.some(({ values }) => values.some((each) => each.app === app && each.name === name));
   const more = [...sheets].flatMap(([app, sheet]) =>
-    sheet.serviceValues
+    sheet.envValues
       .filter(({ name }) => !isOffered(app, name) && !sheet.isOwn(`env/${name}`))
       .map((each) => {
         const isAsked = secrets.some((secret) => secret.app === app && secret.name === each.name);
@@ -103,7 +109,7 @@ function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
     secrets: proposal.secrets
       .filter(({ app, name }) => !isWithheld(app, name))
       .map((each) => ({ ...each, cause: sheets.get(each.app)?.reasons.get(`env/${each.name}`) })),
-    ownValues: withServiceValues(proposal, sheets),
+    ownValues: withEnvValues(proposal, sheets),
   };
 }
 
@@ -135,7 +141,7 @@ export async function compareDraft(
     ...draft.warnings,
     ...draft.questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
   ];
-  const common = { app, folder: source.folder, subfolders: choices.subfolders, draft, warnings };
+  const common = { app, folder: source.folder, subfolders: choices.subfolders, draft, drafted, warnings };
   const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
   if (typeof compared !== 'object') {
     if (compared !== undefined) refusals.push({ text: `The drafted file has a mistake. ${compared}`, source: '' });

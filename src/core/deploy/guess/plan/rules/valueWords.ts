@@ -2,7 +2,7 @@
 
 export const QUESTIONS = {
   keyOfData: 'Existing data may be readable only with the key that it was written with',
-  isOwn: 'It was set in the cluster before the first deploy',
+  isOwn: 'The app has got a value of your own, which this file does not show',
   noValue: 'The project has no usable value for it',
   defaultInCode: 'Without it, the app uses the default in its code, which everyone who can read the code knows',
   inRepository: 'Its value is in the repository, and so is no secret',

@@ -48,7 +48,7 @@ export async function askAboutDraft(
   const { rules } = (await services.operator.get()).plans;
   const changes = proposal === undefined ? [] : listChanges(proposal, proposed.fromProcfile);
   const problems = listProblems(proposed);
-  const others = [EDIT, ...(canRename && proposal ? [RENAME] : []), ...(problems.length > 0 ? [ASK_AGENT] : [])];
+  const others = [EDIT, ...(canRename && proposal ? [RENAME] : []), ASK_AGENT];
   const lines = [
     ...problems.flatMap((text) => [text, '']),
     ...fitIntoDialog(changes),

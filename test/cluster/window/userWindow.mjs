@@ -16,7 +16,6 @@ const VIEWPORT = { width: 1360, height: 900 };
 /** The browser keeps secrets by port. The rig has a network of its own, so this one is free. */
 const PORT = '18080';
 
-
 const COMMANDS = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8')).contributes.commands;
 
 export class UserWindow {

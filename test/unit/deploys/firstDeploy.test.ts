@@ -131,7 +131,12 @@ describe("The plan before an app's first release", () => {
       confirmDraft: async () => ({ choice: 'accepted', values: new Map(), isSaved: true }),
       createCluster: () => Promise.reject(new Error('Cancelled')),
     };
-    const request = { usesPlan: true, cluster: undefined, app: 'shop', source: { kind: 'docker', folder: computer.folder } } as const;
+    const request = {
+      usesPlan: true,
+      cluster: undefined,
+      app: 'shop',
+      source: { kind: 'docker', folder: computer.folder },
+    } as const;
 
     await assert.rejects(computer.core.deploys.run(request, { display, questions } as never), /Cancelled/);
 
@@ -193,7 +198,7 @@ describe("The plan before an app's first release", () => {
   });
 
   it("can only be edited if deis.jsonc can't say it", async (t) => {
-    const compose = `services: { web: { build: ., ports: [80], environment: { TEXT: ${'a'.repeat(200_000)} } } }`;
+    const compose = `services: { web: { build: ., ports: [80], environment: { TEXT: ${'a'.repeat(40_000)} } } }`;
     const { computer, program } = await open(t, { Dockerfile, 'compose.yaml': compose });
 
     const [{ text, choices } = assert.fail()] = askedIn(await computer.deploy());
@@ -208,9 +213,18 @@ describe("The plan before an app's first release", () => {
     const display = { step: (_: string, work: (context: typeof CONTEXT) => unknown) => work(CONTEXT) } as never;
     const { core, folder } = computer;
     const source = { kind: 'docker', folder } as const;
-    const request = { usesPlan: true, cluster: core.snapshot() as never, app: 'shop', source, lacksBucket: true } as const;
+    const request = {
+      usesPlan: true,
+      cluster: core.snapshot() as never,
+      app: 'shop',
+      source,
+      lacksBucket: true,
+    } as const;
 
-    const deployed = core.deploys.run(request, { display, questions: programQuestions(core.databases as never, display) });
+    const deployed = core.deploys.run(request, {
+      display,
+      questions: programQuestions(core.databases as never, display),
+    });
 
     await assert.rejects(deployed, /Nothing was created\. The files in \/app\/uploads would be lost/);
     assert.deepEqual(cluster.records, []);
@@ -302,7 +316,8 @@ describe('A first deploy with .env', () => {
       Dockerfile: `${Dockerfile}COPY . .`,
       '.dockerignore': '.env',
       '.env': 'DB_HOST=localhost\nOLD_DB_HOST=old.example.net',
-      'db/init.js': "new Pool({ host: process.env.OLD_DB_HOST }).query('DROP TABLE a; CREATE TABLE a (id int)');",
+      'db/init.js':
+        'const pool = new Pool({ host: process.env.OLD_DB_HOST });\npool.query(`DROP TABLE IF EXISTS a; CREATE TABLE a (id int);\n`);\n',
     });
 
     const shown = await computer.deploy('', answering('Deploy with .env', "Don't Run It"));

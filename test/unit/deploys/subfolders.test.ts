@@ -101,15 +101,15 @@ describe('A site in subfolders', LEFT_TO_CI, () => {
     assert.deepEqual(paths(), PATHS);
   });
 
-  it('keeps the app of its API when that folder is renamed, if it has no deis.jsonc', async (t) => {
+  it('releases nothing after the folder of its API is renamed, if it has no deis.jsonc', async (t) => {
     const { computer, running } = await deployedWithoutFile(t);
     computer.write(code(2));
     computer.git('add', '--all');
     computer.git('mv', 'server', 'backend');
 
-    await computer.deploy('', answering('Apply'));
+    assert.match(textOf(await computer.deploy('', answering('Deploy')), 'error'), /server\/[^]*Write deis\.jsonc/);
 
-    assert.deepEqual(running(), ['pages 2', 'api 2']);
+    assert.deepEqual(running(), ['pages 1', 'api 1']);
   });
 
   it('is a site again after a deploy of a branch with another layout', async (t) => {

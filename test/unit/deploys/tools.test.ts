@@ -61,7 +61,7 @@ describe('deis_plan', () => {
     const files = { Dockerfile, 'jobs/Dockerfile': Dockerfile, 'compose.yaml': compose };
     const { cluster, computer, useTool } = await openEditor(t, files);
     const { confirmation } = await useTool('deis_deploy');
-    assert.match(confirmation, /public unless it is called private[^]*: App shop,[^]*: Private app shop-jobs,/);
+    assert.match(confirmation, /shop: Deploy it .* It is public[^]*shop-jobs: Give it no address of its own/);
     const { text } = await useTool('deis_plan');
     assert.match(text, /shop runs without a deis\.jsonc.*Keep the keys/);
 

@@ -28,7 +28,11 @@ describe('What the user wrote wins', () => {
       DB_POOL_NAME: 'main',
     };
     const made = await planOf(t, { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) });
-    assert.deepEqual(await withEnv(made), { ...own, ENCRYPTION_KEY: { generate: { bytes: 16 } }, SECRET_KEY: { generate: true } });
+    assert.deepEqual(await withEnv(made), {
+      ...own,
+      ENCRYPTION_KEY: { generate: { bytes: 16 } },
+      SECRET_KEY: { generate: true },
+    });
   });
 
   it('uses their own database instead of adding one if they say so', async (t) => {
@@ -39,7 +43,10 @@ describe('What the user wrote wins', () => {
     assert.equal((await withEnv(usual))['DB_PASSWORD'], '${{database.password}}');
 
     const outside = await answered(usual, 1);
-    assert.deepEqual([await withEnv(outside), outside.app.database], [{ ...own, SECRET_KEY: { generate: true } }, undefined]);
+    assert.deepEqual(
+      [await withEnv(outside), outside.app.database],
+      [{ ...own, SECRET_KEY: { generate: true } }, undefined],
+    );
     assert.doesNotMatch(outside.draft.text, /db\.invalid|mine/);
   });
 

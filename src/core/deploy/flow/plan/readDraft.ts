@@ -74,7 +74,8 @@ function readOwn({ apps }: ComparedFile): Map<string, Set<string>> {
 
 /** Each app is offered only what it gets on the developer's computer, also if only the rules of the draft have found it. */
 function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
-  const isMeant = ({ app, name, isAsked }: OwnValue): boolean => isAsked || sheets.get(app)?.envNames.has(name) === true;
+  const isMeant = ({ app, name, isAsked }: OwnValue): boolean =>
+    isAsked || sheets.get(app)?.envNames.has(name) === true;
   const ownValues = all
     .map((choice) => ({ ...choice, values: choice.values.filter(isMeant) }))
     .filter(({ values }) => values.length > 0);

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
+import { SQL_ORDERS, type SqlOrder } from '../../core/model/tables';
 import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import type { Services } from '../calls/services';
@@ -37,6 +38,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     'dockerfile',
     'plan',
     'subfolders',
+    'sql',
     'dropEnvFile',
   );
   if (args.has('subfolders') && !args.boolean('plan', false))
@@ -85,6 +87,9 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     },
   };
 }
+
+export const readSqlOrder = (args: Arguments): SqlOrder | undefined =>
+  args.has('sql') ? args.oneOf('sql', SQL_ORDERS, 'skip') : undefined;
 
 function readDockerfile(args: Arguments): string {
   const name = args.string('dockerfile');

@@ -24,12 +24,17 @@ import {
 } from './toolCall';
 import { APP_FILE } from '../../core/model/appFile';
 import { readArguments } from '../arguments';
+import { readSqlOrder } from '../deploy/deployArguments';
 import { deployForProgram } from '../deploy/forProgram';
 import { askForSecrets } from './askForSecrets';
 import { appsOf, describeDropped, describeFolderPlan, readFolderPlan, type Plan } from './folderPlan';
 
 const MAX_DROPPED = 15;
 const DROPPED_LENGTH = 250;
+const SQL_LINES = {
+  apply: 'New numbered SQL files run in the database first. They can change or drop data, and no rollback undoes that.',
+  skip: 'New SQL files do not run, so code that needs them will fail.',
+} as const;
 
 /** A model must not upload any other folder of this computer, not even through a link. */
 async function findFolder({ args }: ToolCall): Promise<string> {
@@ -117,7 +122,8 @@ function describeDeployed(deployed: Deployed): string {
 }
 
 export const deploy: Tool = async (call) => {
-  const found = findApp(call, 'folder', 'subfolders');
+  const found = findApp(call, 'folder', 'subfolders', 'sql');
+  const sql = readSqlOrder(call.args);
   const where = {
     folder: await findFolder(call),
     cluster: found.cluster.id,
@@ -135,7 +141,7 @@ export const deploy: Tool = async (call) => {
   const start = async () => {
     const deployed = (await deployForProgram(
       call.services,
-      { by: 'program', args: readArguments({ ...where, ...orderFor(losses), plan: true }) },
+      { by: 'program', args: readArguments({ ...where, ...orderFor(losses), sql, plan: true }) },
       call.mayAsk ? (secrets) => askForSecrets(found, secrets, hidden) : undefined,
     )) as Deployed;
     return {
@@ -158,7 +164,13 @@ export const deploy: Tool = async (call) => {
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
         : `This is its first release, so the cluster sets up the following.${'file' in made ? '' : ' Each app is public unless it is called private.'}`,
-      lines: [`Folder: ${where.folder}`, ...steps, ...('file' in made ? made.warnings : []), ...shortened(dropped)],
+      lines: [
+        `Folder: ${where.folder}`,
+        ...(sql === undefined ? [] : [SQL_LINES[sql]]),
+        ...steps,
+        ...('file' in made ? made.warnings : []),
+        ...shortened(dropped),
+      ],
       losses,
     },
     run: () =>

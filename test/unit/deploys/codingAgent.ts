@@ -15,9 +15,11 @@ import { MemoryCluster } from './memoryCluster';
 const COMMANDS: Record<string, Command> = { ...appCommands, 'deis.planDeploy': showPlan };
 const TOKEN = { onCancellationRequested: () => ({ dispose: () => undefined }) } as never;
 
-export async function openEditor(t: TestContext, files: Files, { hasCluster = true } = {}) {
-  const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, files);
+export const openEditor = async (t: TestContext, files: Files, options?: { hasCluster?: boolean }) =>
+  openEditorOn(t, new Computer(t, await MemoryCluster.start(t), files), options);
+
+export async function openEditorOn(t: TestContext, computer: Computer, { hasCluster = true } = {}) {
+  const { cluster } = computer;
   const services = (await computer.call((given) => Promise.resolve(given), {})) as Services;
   const snapshots = () => (hasCluster ? [computer.core.snapshot()] : []);
   for (const owner of [computer.core, services.operator]) Object.assign(owner, { snapshots });

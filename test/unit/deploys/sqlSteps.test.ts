@@ -1,6 +1,7 @@
 /** Which SQL files are steps of the app, and that no push and no program releases code without them. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { openEditorOn } from './codingAgent';
 import { textOf, type Files } from './computer';
 import { CRASHES } from './memoryCluster';
 import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, withInit } from './sqlSite';
@@ -136,6 +137,15 @@ it('An agent of protocol 9 applies no step for a program, which is said', async 
   computer.write(PHONE);
   assert.match(textOf(await computer.deployAsProgram('shop', '', { sql: 'apply' }), 'error'), /needs a newer agent/);
   assert.deepEqual(applied, []);
+});
+
+it("A coding agent's deploy stops at a new step, and applies it after the user has confirmed that", async (t) => {
+  const { computer, applied } = await deployed(t);
+  const { useTool } = await openEditorOn(t, computer);
+  computer.write(PHONE);
+  assert.match((await useTool('deis_deploy')).text, /002_phone.sql[^]*"sql": "apply"/);
+  assert.match((await useTool('deis_deploy', { sql: 'apply' })).confirmation, /SQL files run in the database/);
+  assert.deepEqual(applied, ['002_phone.sql']);
 });
 
 const UNATTENDED = {

@@ -82,10 +82,11 @@ export async function findUnlistedSql(
   function noteOn(file: SqlFile): SqlNote {
     const { name, kind, flaw, hasPasswords } = file;
     const doubt = kind === 'unread' ? 'tooLarge' : flaw === 'otherDialect' ? flaw : 'unlisted';
-    const isScript = undoing.has(name) || isSampleData(file) || hasPasswords;
     // Without `init`, any file may be the schema.
-    const mayBelong = hasMigrationName(file) || kind === 'changes' || (kind === 'tables' && covered.size === 0);
-    const entry = doubt === 'unlisted' && mayBelong && !isScript ? (migrationFolderOf(name) ?? name) : undefined;
+    const isSchema = kind === 'tables' && covered.size === 0;
+    const isChange = (hasMigrationName(file) || kind === 'changes') && !undoing.has(name) && !isSampleData(file);
+    const mayBelong = doubt === 'unlisted' && !hasPasswords && (isSchema || isChange);
+    const entry = mayBelong ? (migrationFolderOf(name) ?? name) : undefined;
     return { file: name, doubt, entry, isNeeded: true };
   }
   return all

@@ -15,10 +15,6 @@ export function numberedFolderOf({ name }: Pick<SqlFile, 'name'>): string | unde
 export const hasSampleName = (name: string): boolean =>
   new RegExp(`(?<![a-z])(?:${SAMPLE_NAME.source})`, 'i').test(name);
 
-/** Unlike `hasSampleName`, this is false for `testimonials.sql`. */
-export const hasSampleWord = (name: string): boolean =>
-  new RegExp(`(?<![a-z])(?:${SAMPLE_NAME.source})(?:s|data)?(?![a-z])`, 'i').test(name);
-
 /** A migration may insert rows that the app needs. */
 export const isSampleData = (file: SqlFile): boolean =>
   file.kind === 'rows' && (numberedFolderOf(file) === undefined || SAMPLE_NAME.test(file.name));

@@ -1,10 +1,7 @@
-/** Which of a project's SQL files change tables that exist, and so are offered when they are new. */
+/** Where a project's SQL files are, and which of them are migrations. */
 import { dirname } from 'node:path/posix';
-import type { SqlDoubt } from '../../model/tables';
-import { hasSampleWord, numberedFolderOf } from './includes';
+import { numberedFolderOf } from './includes';
 import type { SqlFile } from './sqlFile';
-import { listStatements } from './statements';
-import type { Undoing } from './undoing';
 
 const SQL = /\.(?:p|pg)?sql$/i;
 const NOT_FOR_PRODUCTION =
@@ -28,48 +25,6 @@ export const hasMigrationName = (file: SqlFile): boolean =>
 
 export const isMigration = (file: SqlFile): boolean =>
   (file.kind === 'tables' || file.kind === 'changes') && hasMigrationName(file);
-
-const stepNameOf = ({ name }: SqlFile): string | undefined => /[^/]*(?:\/(?:up|migration)\.sql)?$/.exec(name)?.[0];
-
-/** Whether it may be the same migration for another database. */
-const hasFitCopy = (file: SqlFile, all: readonly SqlFile[]): boolean =>
-  all.some((other) => isMigration(other) && stepNameOf(other) === stepNameOf(file));
-
-/**
- * With the numbered files among them that only move rows or drop tables, because the next migration may rely on those. A file that has a
- * doubt runs only if the user picks it.
- */
-export function listMigrations(
-  all: readonly SqlFile[],
-  undoing: ReadonlyMap<string, Undoing>,
-): { file: SqlFile; doubt: SqlDoubt | undefined }[] {
-  const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
-  function isStep(file: SqlFile): boolean {
-    const folder = numberedFolderOf(file) ?? '';
-    if (!folders.has(folder) && !/migrat[^/]*\/$/i.test(folder)) return false;
-    // Whatever its name, a file that reads another table may copy real data.
-    if (file.kind === 'rows') return !hasSampleWord(file.name) || file.uses.some((name) => !file.fills.includes(name));
-    return file.kind === 'other';
-  }
-  /** In a folder without migrations, only a file that drops something is surely a step. */
-  function mayBeScript(file: SqlFile): boolean {
-    if (folders.has(numberedFolderOf(file) ?? '')) return file.kind === 'rows' && hasSampleWord(file.name);
-    return !listStatements(file.text).some(({ bare }) => bare.startsWith('drop '));
-  }
-  function doubtOf(file: SqlFile): SqlDoubt | undefined {
-    if (undoing.has(file.name)) return 'mayUndo';
-    if (file.isDownward) return undefined;
-    if (file.kind === 'unread') return 'tooLarge';
-    if (isStep(file) && mayBeScript(file)) return 'mayBeScript';
-    return file.flaw === 'otherDialect' && !hasFitCopy(file, all) ? 'otherDialect' : undefined;
-  }
-  return all.flatMap((file) => {
-    const doubt = doubtOf(file);
-    const isBesideSteps = folders.has(`${dirname(file.name)}/`) && doubt === 'mayUndo';
-    const isListed = doubt === undefined ? isMigration(file) || isStep(file) : hasMigrationName(file) || isBesideSteps;
-    return isListed ? { file, doubt } : [];
-  });
-}
 
 /** A file without a number, such as `init.sql`, is moved before the first one that would fail without its tables. The others keep their order. */
 export function withTablesFirst(files: readonly SqlFile[]): SqlFile[] {

@@ -57,11 +57,13 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const isHeld = (isUncertain ? undefined : quorum?.isHeld) ?? before?.isHeld ?? true;
   const leader = seenLeader ?? (isHeld ? before?.leader : undefined);
   const heldAt = isHeld && before?.isHeld === false ? latestAnswer(cluster) : before?.heldAt;
+  // During an election it is open whether there is a majority from which a member could be cut off.
+  const isProven = isHeld && quorum?.isHeld === true;
   const nodes = cluster.nodes
     // If two machines have the same name, the first is the node.
     .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
     .filter((node) => node.state !== 'missing' && node.vote !== 'proxy')
-    .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
+    .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld: isProven, heldAt })]);
   const former = [
     ...Object.entries(before?.formerIds ?? {}),
     ...Object.entries(before?.nodes ?? {}).flatMap(([name, { isNew, instanceId }]) =>

@@ -61,8 +61,14 @@ async function checkNodes(check: NodesCheck): Promise<void> {
   );
   const onVote = readOnce(check, firstAnswer);
   const nodes = check.cluster.nodes.filter((node) => canAnswer(check.seen(), node));
-  const rest = check.cluster.nodes.filter((node) => !nodes.includes(node));
-  check.update((seen) => rest.reduce((all, node) => withNode(all, node, { isAnswering: false }), seen));
+  // The last answer of a machine that was replaced or removed would count as a vote for ever.
+  const rest = [
+    ...new Set([
+      ...check.cluster.nodes.map(({ instanceId }) => instanceId),
+      ...Object.keys(check.seen().nodes).map(Number),
+    ]),
+  ].filter((id) => !nodes.some(({ instanceId }) => instanceId === id));
+  check.update((seen) => rest.reduce((all, instanceId) => withNode(all, { instanceId }, { isAnswering: false }), seen));
   const pending = new Set(nodes);
   const answers = Promise.all(
     nodes.map((node) =>

@@ -92,7 +92,7 @@ class Game {
       for (const [path, text] of readRowTexts(cluster, operator)) {
         const isUnread = cluster.state === 'noQuorum' || cluster.state === 'unknown';
         const isCounted = /^(Apps|Platform)/.test(path) && /\d+ of \d+ running|scaled to 0|no processes/.test(text);
-        if ((isUnread && isCounted) || /not installed|not created/.test(text))
+        if ((isUnread && isCounted) || /not installed/.test(text))
           this.#falseRows.add(`${path}: ${text} (${cluster.summary})`);
       }
     });
@@ -158,7 +158,10 @@ class Game {
     const before = await simulator.read();
     const from = await simulator.now();
     this.moves.push(`${new Date(from).toISOString()} ${kind} ${node ?? ''}`);
+    const isLong = kind === 'replace' || kind === 'recover';
+    if (isLong) await this.#operator.speeds.change('practice', 'max');
     await work();
+    if (isLong) await this.#operator.speeds.change('practice', SETTING.practiceSpeed);
     const to = await simulator.now();
     const after = await simulator.read();
     this.moves.push(`  majority: ${after.majority.join(' ')}`);

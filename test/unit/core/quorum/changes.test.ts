@@ -122,6 +122,15 @@ describe('The timeline of Show Quorum', () => {
     ]);
   });
 
+  it('The timeline calls no member cut off when a split leaves no majority, although one notices it first', () => {
+    const waiting = { vote: 'member' } as const;
+    const quorum = { members: 5, up: 4, needed: 3, mayFail: 0, isHeld: false };
+    const first = clusterOf({ 1: ALONE, 2: waiting, 3: waiting, 4: waiting, 5: waiting }, { quorum });
+    const all = clusterOf({ 1: ALONE, 2: ALONE, 3: ALONE, 4: ALONE, 5: ALONE });
+
+    assert.deepEqual(tell(clusterOf(), first, all), ['no quorum: nothing can be changed or moved']);
+  });
+
   it('The timeline says nothing more of members that were cut off when the others lose quorum too', () => {
     const split = { 4: ALONE, 5: ALONE } as const;
     const lost = { 1: OFF, 2: ALONE, 3: ALONE, ...split } as const;

@@ -40,6 +40,21 @@ describe('The quorum of a cluster', () => {
     assert.equal(bench.world.count('fleet'), asked, 'fleet is not even asked');
   });
 
+  it('the last answer of a node that was removed while it ran does not hide a later loss of quorum', async () => {
+    const { world } = bench;
+    await bench.watch();
+    const nodes = world.cluster().nodes.slice(0, 4);
+    world.droplets = world.droplets.slice(0, 4);
+    world.members = world.members.slice(0, 4);
+    bench.observer.track(world.cluster({ nodes }));
+    await bench.nextLook();
+
+    for (const { name } of nodes) world.node(name).etcd = 'noQuorum';
+    for (let look = 0; look < 4; look++) await bench.nextLook();
+
+    assert.equal(bench.cluster.state, 'noQuorum');
+  });
+
   it('quorum is lost as soon as the third droplet is off, before etcd notices', async () => {
     await bench.watch();
     for (const name of ['deis-1', 'deis-2', 'deis-3']) {

@@ -48,6 +48,8 @@ export interface NodeUpkeep {
   readonly isRebootDue?: true;
   /** `since` is in milliseconds since the epoch. */
   readonly updateFailure?: { readonly since: number; readonly reason: string };
+  /** The automatic updates leave out what would erase an app's data. */
+  readonly areUpdatesWaiting?: true;
   /** Why the program that votes can't start on it. */
   readonly startFailure?: string;
   /** The platform's program on the node is not the one that comes with the extension. */

@@ -38,6 +38,10 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
       sentence: `Updates have failed since ${new Date(updateFailure.since).toLocaleDateString()}. ${updateFailure.reason}. Run Update Nodes to try again.`,
       needsUpdate: true,
     },
+    upkeep.areUpdatesWaiting && {
+      word: 'updates waiting',
+      sentence: "Some updates wait, because they would erase the data on an app's own disk. Click the warning under that app's row.",
+    },
     isRebootDue && {
       word: 'reboot due',
       sentence:

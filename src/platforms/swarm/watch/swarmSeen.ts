@@ -18,6 +18,7 @@ export const nodeUpkeep = v.object({
   startFailure: v.exactOptional(v.string()),
   isAgentOld: flag,
   areSettingsDue: flag,
+  areUpdatesWaiting: flag,
   isDiskFull: flag,
   drainedFor: v.exactOptional(v.picklist([...Purpose.options, 'owner'])),
 });
@@ -30,11 +31,12 @@ function findDrain({ upkeep, address, members, nodeId }: NodeStatus): NodeUpkeep
 
 /** Undefined if the node needs nothing. */
 export async function readUpkeep(status: NodeStatus): Promise<NodeUpkeep | undefined> {
-  const { isRebootDue, updateFailure, areSettingsDue, isDiskFull, swarmFailure } = status.upkeep ?? {};
+  const { isRebootDue, updateFailure, areUpdatesWaiting, areSettingsDue, isDiskFull, swarmFailure } = status.upkeep ?? {};
   const drainedFor = findDrain(status);
   const upkeep: NodeUpkeep = {
     ...(isRebootDue === true && { isRebootDue }),
     ...(updateFailure !== undefined && { updateFailure }),
+    ...(areUpdatesWaiting === true && { areUpdatesWaiting }),
     ...(swarmFailure !== undefined && { startFailure: swarmFailure.reason }),
     ...((await isOutdated(status).catch(() => false)) && { isAgentOld: true }),
     ...(areSettingsDue === true && { areSettingsDue }),

@@ -26,7 +26,7 @@ export const ERROR_CODES = [
   'agentDown',
   /** The message says which side to update. */
   'incompatible',
-  /** The request needs a newer agent on every node. Only requests that version 1 lacks end with this code. */
+  /** The request needs a newer agent on some node. */
   'oldAgents',
   'failed',
 ] as const;

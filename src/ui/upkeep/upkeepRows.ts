@@ -40,7 +40,8 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
     },
     upkeep.areUpdatesWaiting && {
       word: 'updates waiting',
-      sentence: "Some updates wait, because they would erase the data on an app's own disk. Click the warning under that app's row.",
+      sentence:
+        "Some updates wait, because they would erase the data on an app's own disk. Click the warning under that app's row.",
     },
     isRebootDue && {
       word: 'reboot due',

@@ -31,7 +31,8 @@ function findDrain({ upkeep, address, members, nodeId }: NodeStatus): NodeUpkeep
 
 /** Undefined if the node needs nothing. */
 export async function readUpkeep(status: NodeStatus): Promise<NodeUpkeep | undefined> {
-  const { isRebootDue, updateFailure, areUpdatesWaiting, areSettingsDue, isDiskFull, swarmFailure } = status.upkeep ?? {};
+  const { isRebootDue, updateFailure, areUpdatesWaiting, areSettingsDue, isDiskFull, swarmFailure } =
+    status.upkeep ?? {};
   const drainedFor = findDrain(status);
   const upkeep: NodeUpkeep = {
     ...(isRebootDue === true && { isRebootDue }),

@@ -173,15 +173,27 @@ export async function namingAppliedSql<T>(work: (onApplied: Release['onApplied']
   }
 }
 
+/** The advice about `init` names a file that the app of a draft does not have yet. */
+function sayingHowToGetFile(stream: Stream, { app, data }: Release): Stream {
+  if (data.build?.record?.isDraft !== true) return stream;
+  const how = `${app.name} has no ${APP_FILE} yet, so run Write ${APP_FILE} first.`;
+  const send: Stream['send'] = (event) =>
+    stream.send(
+      event.event === 'warning' && event.text.includes(APP_FILE) ? { ...event, text: `${event.text} ${how}` } : event,
+    );
+  return { ...stream, send };
+}
+
 /** Resolves with whether it has run them. Call it with the app's lock. `before` is the build that runs now. */
 export async function createTables(
   agent: Agent,
-  stream: Stream,
+  given: Stream,
   release: Release,
   watch: ReleaseWatch,
   before: Build | undefined,
 ): Promise<boolean> {
   const { app, data, tables } = release;
+  const stream = sayingHowToGetFile(given, release);
   if (!createsTables(tables)) {
     const text = await nameUnchosen(agent, stream, release, before);
     if (text !== undefined) stream.send({ event: 'warning', text });

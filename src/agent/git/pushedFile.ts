@@ -4,7 +4,7 @@ import type { LiveApp } from '../../core/deploy/file/fields';
 import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';
 import { fillIn } from '../../core/deploy/file/references';
-import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../../core/deploy/file/site';
+import { nameAppsAround, refuseNewOrder, withFreeName } from '../../core/deploy/file/site';
 import { publicPathsTo } from '../../core/model/appPaths';
 import { ClusterError } from '../../core/model/errors';
 import { plannedApp } from '../../core/model/keptPlan';
@@ -57,7 +57,7 @@ async function decide(state: State, { old, data }: Change, text: string) {
   const live = liveOf(state, old, data);
   refuseNewOrder(file, app, live, plan);
   const internalNames = state.apps.map((each) => [each.name, settingsOf(each).internalName] as const);
-  const own = findOwnerOfName(app, internalNames) === undefined ? app : { ...app, internalName: undefined };
+  const own = withFreeName(file, app, { isReleased: live.isReleased, kept: plan, internalNames });
   // An app that the user has destroyed is still in the plan, and a push does not ask for it again.
   const newApps = apps.flatMap(({ name }) =>
     name === old.name || plannedApp(plan, name) !== undefined
@@ -66,7 +66,15 @@ async function decide(state: State, { old, data }: Change, text: string) {
   );
   const addresses = apps.map((each) => ({ ...each, url: mainAddressOf(state, each) }));
   const fronts = await readFronts(state, old.name, apps);
-  return decidePush({ fronts, declared: own, named: apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
+  const decided = decidePush({
+    fronts,
+    declared: own.app,
+    named: apps,
+    live,
+    newApps,
+    fillIn: (value) => fillIn(value, addresses),
+  });
+  return { ...decided, warnings: [...own.warnings, ...decided.warnings] };
 }
 
 /** Call it with the app's lock, before the build. @throws AgentError invalidInput */

@@ -55,7 +55,7 @@ describe('The key of an app with data', LEFT_TO_CI, () => {
       await computer.deployAsProgram('shop');
       computer.write(fileOf({ web, api }));
       assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
-      computer.write(fileOf({ api, web, twin: api }));
+      computer.write(fileOf({ site: api, web, twin: api }));
       assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /empty/);
     });
 
@@ -94,15 +94,41 @@ describe('The key of an app with data', LEFT_TO_CI, () => {
     }
   });
 
-  it('brings no advice to destroy the data if the folder was renamed with it', async (t) => {
-    const { computer } = await deployed(t);
+  it('is missed if the folder was renamed with it', async (t) => {
+    const { cluster, computer } = await deployed(t);
     computer.write({
       ...fileOf({ pages, backend: { ...API, folder: 'back' } }),
       'back/Dockerfile': CODE['server/Dockerfile'],
     });
-    const said = textOf(await computer.deployAsProgram('shop'));
-    assert.match(said, /shop-api, but that app keeps running with its data/);
-    assert.doesNotMatch(said, /Destroy/);
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.equal(cluster.records.length, 2);
+
+    const shown = await computer.deploy('', APPLY());
+    assert.match(textOf(shown, 'dialog'), /shop-backend: It would start empty, because the database of shop-api stays/);
+    assert.match(textOf(shown), /shop-api, but that app keeps running with its data/);
+    assert.doesNotMatch(textOf(shown), /Destroy/);
+  });
+
+  for (const [before, files] of Object.entries({
+    'a file': fileOf({ site: { database: true, redis: true } }),
+    'no file': { 'package.json': '{ "dependencies": { "pg": "8", "bullmq": "5" } }' },
+  }))
+    it(`is missed if one app with ${before} is split into two folders`, async (t) => {
+      const { cluster, computer } = await open(t, { Dockerfile: STAGES, ...files });
+      await computer.deployAsProgram('shop');
+      computer.checkOut({ ...CODE, ...fileOf({ site: PAGES, api: { folder: 'server', database: true } }) });
+
+      const refusal = textOf(await computer.deployAsProgram('shop'), 'error');
+
+      assert.match(refusal, /shop-api.*start empty, because the database and the Redis of shop stay/);
+      assert.equal(cluster.records.length, 1);
+    });
+
+  it('is not missed if another app gets a store beside it', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write(fileOf({ pages: { ...PAGES, redis: true }, api: API, jobs: { folder: 'server', database: true } }));
+    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(cluster.records.length, 3);
   });
 
   for (const by of ['push', 'deployAsProgram'] as const)

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createRandom } from '../../faults/random.mjs';
 import { IS_LONG, sample } from '../../form';
-import { answering, Computer, textOf, type Shown, type User } from './computer';
+import { Computer, textOf, type Shown, type User } from './computer';
 import { MemoryCluster } from './memoryCluster';
 import { APPS, PARTS, Project, type Part } from './project';
 
@@ -46,9 +46,9 @@ class History {
 
   async begin(): Promise<void> {
     const computer = this.#pull();
-    await computer.deploy('', answering('Deploy'));
-    await computer.deploy('admin', answering('Deploy'));
-    await computer.deploy('Dockerfile.docs', answering('New app', 'docs', 'Deploy'));
+    await computer.deployAsProgram('shop');
+    await computer.deployAsProgram('admin', 'admin');
+    await computer.deployAsProgram('docs', '', { dockerfile: 'Dockerfile.docs' });
     assert.deepEqual(
       PARTS.map((part) => this.cluster.running(APPS[part])?.dockerfile),
       PARTS.map((part) => this.project.buildOf(part).dockerfile),
@@ -78,7 +78,6 @@ class History {
 
   #clone(): Computer {
     const computer = new Computer(this.t, this.cluster);
-    computer.writesAppFile = false;
     this.computers.push(computer);
     return computer;
   }
@@ -116,10 +115,10 @@ class History {
     ])();
   }
 
-  /** Any button of a dialog will do, and so will Cancel. */
+  /** Any button of a dialog will do, and so will Cancel. The next checkout would remove a written file. */
   #userFor(app: string): User {
-    return ({ kind, text, choices }) => {
-      if (choices.includes('Same App')) return this.#pick(['Same App', 'Same App', undefined]);
+    return ({ kind, text, choices: all }) => {
+      const choices = all.filter((choice) => !choice.includes('File') && !choice.includes('deis.jsonc'));
       if (kind === 'dialog') return this.#pick([...choices, choices[0], undefined]);
       return text === 'As which app?' ? app : undefined;
     };
@@ -198,16 +197,13 @@ class History {
         assert.equal(is.code.split(' ')[1], `${this.project.revision}`, `${APPS[part]} was released with old code.`);
       for (const name of Object.keys({ ...was.env, ...is.env }))
         assert.ok(
-          was.env[name] === is.env[name] ||
-            isAgreed(APPS[part], name, was.env[name] ?? '', is.env[name] ?? '', 'compose'),
+          was.env[name] === is.env[name],
           `${name} of ${APPS[part]} has changed to ${is.env[name]}, which the user was not shown.`,
         );
     }
     const released = step.deploys?.filter((part) => now[part].version !== before[part].version) ?? [];
-    // A program can't be asked whether a service with a new name and a new build is the same app.
-    const isLeftOut = textOf(step.shown).includes('no longer deploys shop-api');
     assert.ok(
-      isLeftOut || released.length === 0 || released.length === step.deploys?.length,
+      released.length === 0 || released.length === step.deploys?.length,
       'Only some of the apps were deployed.',
     );
     if (released.includes('site') && step.isPush !== true)

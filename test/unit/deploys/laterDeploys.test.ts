@@ -1,12 +1,9 @@
 /** Single cases of later deploys without deis.jsonc that `histories.test.ts` does not make up. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp } from '../../../src/agent/cluster/appRecord';
-import { hashOf } from '../../../src/core/model/hash';
 import { LEFT_TO_CI } from '../../form';
-import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
-import { BROKEN, CRASHES, MemoryCluster } from './memoryCluster';
+import { answering, askedIn, Computer, CONTEXT, textOf, type Files } from './computer';
+import { CRASHES, MemoryCluster } from './memoryCluster';
 
 const dockerfileOf = (name: string, stages = ['live']): string =>
   [`# ${name}`, ...stages.map((stage) => `FROM base AS ${stage}\nCOPY . .\nEXPOSE 80\nCMD ["serve"]`)].join('\n');
@@ -19,149 +16,29 @@ const API = 'api: { build: api, expose: [80] }';
 const code = (revision: number): Files => ({ code: `site ${revision}`, 'api/code': `api ${revision}` });
 const WITH_API = { Dockerfile, 'api/Dockerfile': Dockerfile, ...code(1), ...compose('PRICES: euros', API) };
 
-const withoutFile = (t: TestContext, cluster: MemoryCluster, files: Files): Computer =>
-  Object.assign(new Computer(t, cluster, files), { writesAppFile: false });
-
-/** After the first deploy of the repository. */
-async function deployed(t: TestContext, files: Files, ...answers: string[]) {
+/** After a program's first deploy of the repository, which writes no deis.jsonc. */
+async function deployed(t: TestContext, files: Files) {
   const cluster = await MemoryCluster.start(t);
-  const computer = withoutFile(t, cluster, files);
-  assert.match(textOf(await computer.deploy('', answering(...answers, 'Deploy'))), /is running/);
-  const clone = (more: Files = {}) => withoutFile(t, cluster, { ...files, ...more });
+  const computer = new Computer(t, cluster, files);
+  assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+  const clone = (more: Files = {}) => new Computer(t, cluster, { ...files, ...more });
   const codes = () => ['shop', 'shop-api'].map((app) => cluster.running(app)?.code);
   return { cluster, computer, clone, codes, env: (app = 'shop') => cluster.running(app)?.env ?? {} };
 }
 
-const apply = () => answering('Apply and Deploy');
-
-const NOT_APPLIED = /These changes in its files were not applied: (.*?)\. To apply them/;
-const unappliedIn = (shown: readonly Shown[]) => NOT_APPLIED.exec(textOf(shown))?.[1];
-
-describe('The edits of a later deploy', () => {
-  const WORKERS = ['jobs: { build: ., command: a }', 'cron: { build: ., command: b }'];
-  const FIRST = { Dockerfile, ...code(1), ...compose('SIGNUPS: open, COLOUR: red, OLD: a', ...WORKERS) };
-  const EDITED = compose('SIGNUPS: closed, COLOUR: red, CURRENCY: EUR', 'jobs: { build: ., command: c }');
-  const ALL = 'the jobs command, SIGNUPS, CURRENCY, the cron command, OLD';
-
-  it('are named once without their values, and the app gets only new code', async (t) => {
-    const { computer, clone, codes, env } = await deployed(t, FIRST);
-    await computer.setConfig('shop', { COLOUR: 'mine' });
-    assert.deepEqual(askedIn(await computer.deploy()), []);
-    const before = env();
-    computer.write({ ...code(2), ...EDITED });
-
-    const [notice, ...others] = askedIn(await computer.deploy());
-
-    assert.deepEqual(
-      [NOT_APPLIED.exec(notice?.text ?? '')?.[1], notice?.choices, others],
-      [ALL, ['Write deis.jsonc', 'OK'], []],
-    );
-    assert.match(notice?.text ?? '', /the Compose file no longer counts/);
-    assert.deepEqual([codes()[0], env()], ['site 2', before]);
-    assert.deepEqual([askedIn(await computer.deploy()), await clone(EDITED).deployAsProgram('shop')], [[], []]);
-  });
-
-  it('are one warning for a program, and another edit of the same value is another', async (t) => {
-    const { computer } = await deployed(t, FIRST);
-    computer.write(EDITED);
-    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), ALL);
-    assert.deepEqual(await computer.deployAsProgram('shop'), []);
-
-    computer.write(compose('SIGNUPS: invited, COLOUR: red, CURRENCY: EUR', 'jobs: { build: ., command: c }'));
-
-    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), 'SIGNUPS');
-  });
-
-  it('are not named if the user has applied them with a command', async (t) => {
-    const { computer } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
-    await computer.setConfig('shop', { SIGNUPS: 'closed' });
-    computer.write(compose('SIGNUPS: closed'));
-
-    assert.deepEqual(askedIn(await computer.deploy()), []);
-  });
-
-  it('are comments in the file that the button writes, and take effect once they are uncommented', async (t) => {
-    const { cluster, computer, env } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
-    computer.write({
-      'api/Dockerfile': Dockerfile,
-      'package.json': '{"dependencies":{"bullmq":"5"}}',
-      ...compose('SIGNUPS: closed, CURRENCY: EUR', API),
-    });
-
-    const shown = await computer.deploy('', answering('Write deis.jsonc'), /now says what shop has/);
-
-    assert.match(unappliedIn(shown) ?? '', /Redis.*a new app \(shop-api\).*SIGNUPS, CURRENCY/);
-    const text = readFileSync(`${computer.folder}/deis.jsonc`, 'utf8');
-    assert.match(text, /"SIGNUPS": .* have "closed", which was not applied/);
-    assert.match(text, /\/\/ "api": \{/);
-    assert.equal(textOf(await computer.deploy(), 'dialog', 'error'), '');
-    computer.write({ 'deis.jsonc': text.replaceAll(/\/\/ (?="(?:redis|CURRENCY)")/g, '') });
-    await computer.deploy('', apply());
-    assert.deepEqual([env()['CURRENCY'], cluster.record('shop').redis !== undefined], ['EUR', true]);
-  });
-
-  it('name their commands where no file can be written', async (t) => {
-    const service = (values: string) => compose(values, 'database: { build: api, expose: [80] }');
-    const { computer } = await deployed(t, { ...WITH_API, ...service('A: a') });
-    computer.write({ 'package.json': '{"dependencies":{"bullmq":"5"}}', ...service('A: b') });
-
-    const [notice] = askedIn(await computer.deploy());
-
-    assert.match(notice?.text ?? '', /To apply them, run Add Redis, Set App Configuration\.$/);
-    assert.deepEqual(notice?.choices, ['OK']);
-  });
-
-  it('leave nothing in the cluster of a value that was not sent', async (t) => {
-    const cluster = await MemoryCluster.start(t);
-    const keptFor = async (value: string): Promise<string> => {
-      const computer = withoutFile(t, cluster, {
-        Dockerfile,
-        '.dockerignore': '.env',
-        '.env': `PIN=${value}\nB=${value}`,
-        ...compose('A: a, PIN: "${PIN}"'),
-      });
-      await computer.deploy('', answering('Deploy Without'));
-      computer.write({ '.env': `PIN=${value}2`, ...compose(`A: ${value}, C: ${value}`) });
-      await computer.deploy();
-      const { plan } = cluster.record('shop');
-      await computer.core.apps.destroy('one', 'shop', CONTEXT);
-      return JSON.stringify(plan);
-    };
-
-    assert.equal(await keptFor('Summer2026'), await keptFor('Winter2027'));
-  });
-
-  it('remove the hashes of .env that version 0.5.0 kept', async (t) => {
-    const { cluster, computer } = await deployed(
-      t,
-      { Dockerfile, '.dockerignore': '.env', '.env': 'PIN=1234' },
-      'Deploy Without',
-    );
-    const hash = hashOf('PIN "1234"');
-    await cluster.onAgent(() =>
-      updateApp('shop', (app) => ({
-        ...app,
-        plan: app.plan && { ...app.plan, shown: [hash, ...app.plan.shown.slice(1)] },
-      })),
-    );
-
-    assert.deepEqual([askedIn(await computer.deploy()), askedIn(await computer.deploy())], [[], []]);
-
-    assert.ok(!JSON.stringify(cluster.record('shop')).includes(hash));
-  });
-});
+const onlyCode = () => answering('Deploy Only the Code');
 
 describe('A deploy of several apps', LEFT_TO_CI, () => {
   it('says which run the new code if a later one does not start', async (t) => {
     const { computer, codes } = await deployed(t, WITH_API);
     computer.write({ ...code(2), [CRASHES]: '' });
 
-    const shown = await computer.deploy();
+    const shown = await computer.deployFromRow('shop', onlyCode());
 
     assert.match(textOf(shown, 'error'), /shop-api runs the new code, and shop runs what ran before\.$/);
     assert.deepEqual(codes(), ['site 1', 'api 2']);
     computer.remove(CRASHES);
-    await computer.deploy();
+    await computer.deployFromRow('shop', onlyCode());
     assert.deepEqual(codes(), ['site 2', 'api 2']);
   });
 
@@ -193,74 +70,6 @@ describe('A deploy of several apps', LEFT_TO_CI, () => {
       assert.ok(cluster.records.every(({ prepared, change }) => (prepared ?? change) === undefined));
     }
   });
-
-  it('goes app by app on old agents, and says what is live after a failure', async (t) => {
-    const { cluster, computer, codes } = await deployed(t, WITH_API);
-    cluster.version = 5;
-    computer.write({ ...code(2), [BROKEN]: '' });
-
-    assert.match(
-      textOf(await computer.deploy('', apply()), 'error'),
-      /shop-api runs the new code, and shop runs what ran before/,
-    );
-
-    computer.remove(BROKEN);
-    assert.deepEqual([askedIn(await computer.deploy()), codes()], [[], ['site 2', 'api 2']]);
-  });
-
-  it('names a new need once, but not one that the user has left out', async (t) => {
-    const files = { Dockerfile, 'package.json': '{"dependencies":{"pg":"8"}}' };
-    const { cluster, computer } = await deployed(t, files, 'PostgreSQL', 'Leave Out');
-    computer.write({ 'package.json': '{"dependencies":{"pg":"8","bullmq":"5"}}' });
-
-    assert.equal(unappliedIn(await computer.deploy()), 'Redis');
-
-    assert.deepEqual([cluster.record('shop').redis, askedIn(await computer.deploy())], [undefined, []]);
-  });
-});
-
-describe('A renamed service', LEFT_TO_CI, () => {
-  const withService = (name: string, place: string): Files => ({
-    Dockerfile,
-    [`${place}/Dockerfile`]: dockerfileOf(`${place}/Dockerfile`),
-    ...compose(
-      `API_URL: "http://${name}"`,
-      `${name}: { build: ${place}, expose: [80], environment: { DATABASE_URL: "postgres://db/a" } }`,
-      'db: { image: postgres }',
-    ),
-  });
-
-  it('keeps its app and its database, and gets its new name', async (t) => {
-    const { cluster, computer, env } = await deployed(t, withService('api', 'api'));
-    computer.write(withService('backend', 'api'));
-
-    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), 'the internal name (shop-api)');
-    assert.deepEqual(askedIn(await computer.deploy()), []);
-
-    assert.deepEqual(
-      cluster.records.map(({ name, settings }) => [name, settings?.internalName]),
-      [
-        ['shop', 'web'],
-        ['shop-api', 'backend'],
-      ],
-    );
-    assert.deepEqual([env()['API_URL'], askedIn(await computer.deploy())], ['http://shop-api.internal', []]);
-  });
-
-  it('is asked about if its folder has moved too. As a new app, it does not get the database', async (t) => {
-    const { computer } = await deployed(t, withService('api', 'api'));
-    computer.checkOut(withService('backend', 'backend'));
-
-    const shown = await computer.deploy('', answering('New App'));
-
-    assert.match(textOf(shown), /no longer deploys shop-api\. Its database is not moved/);
-    assert.match(unappliedIn(shown) ?? '', /a new app \(shop-backend\)/);
-    assert.deepEqual(askedIn(await computer.deploy()), []);
-    assert.match(
-      textOf(await computer.push('shop-api'), 'error'),
-      /built from api\/Dockerfile, last stage, which the commit lacks/,
-    );
-  });
 });
 
 describe('What is built', LEFT_TO_CI, () => {
@@ -269,45 +78,68 @@ describe('What is built', LEFT_TO_CI, () => {
     'compose.yaml': 'services:\n  web: { build: { context: ., target: "${STAGE:-}" }, ports: [80] }',
   };
 
-  it("stays the same in a clone that lacks the first one's .env, and a program is told once", async (t) => {
+  it("stays the same in a clone that lacks the first one's .env", async (t) => {
     const { cluster, clone } = await deployed(t, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
-    const other = clone({ '.env': '' });
 
-    assert.match(textOf(await other.deployAsProgram('shop')), /changed the build of shop/);
+    await clone({ '.env': '', code: 'second' }).deployAsProgram('shop');
 
-    assert.deepEqual([await other.deployAsProgram('shop'), cluster.running('shop')?.stage], [[], 'live']);
+    assert.deepEqual([cluster.running('shop')?.code, cluster.running('shop')?.stage], ['second', 'live']);
   });
 
-  it('is not asked about again once the user has kept it', async (t) => {
-    const { cluster, computer } = await deployed(t, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
-    computer.write({ '.env': '' });
-    await computer.deploy('', answering('Deploy Without It'));
-
-    assert.deepEqual([askedIn(await computer.deploy()), cluster.running('shop')?.stage], [[], 'live']);
-  });
-
-  it('is asked for once if the cluster has no plan of the app', async (t) => {
+  it('is the recorded Dockerfile also if the cluster has no plan of the app', async (t) => {
     const cluster = await MemoryCluster.start(t);
-    const computer = new Computer(t, cluster, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
-    await computer.deployAsProgram('shop', '', {});
+    const computer = new Computer(t, cluster, { Dockerfile, 'Dockerfile.docs': dockerfileOf('docs') });
+    await computer.deployAsProgram('docs', '', { dockerfile: 'Dockerfile.docs' });
+    computer.write({ code: 'second' });
 
-    const shown = await computer.deploy('', answering('shop', 'Follow the Compose File', 'Apply and Deploy'));
+    assert.equal(textOf(await computer.deployFromRow('docs', answering()), 'dialog'), '');
 
-    assert.match(textOf(shown, 'dialog'), /no plan for shop yet[^]*last stage → Dockerfile, stage live/);
-    assert.deepEqual([askedIn(await computer.deploy()), cluster.running('shop')?.stage], [[], 'live']);
+    assert.deepEqual([cluster.running('docs')?.code, cluster.running('docs')?.dockerfile], ['second', 'docs']);
   });
 
-  it('stays the Dockerfile alone for users and programs, once a user has chosen that', async (t) => {
+  it("is the root's Dockerfile if no build is recorded", async (t) => {
     const cluster = await MemoryCluster.start(t);
-    const computer = new Computer(t, cluster, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
-    await computer.deployAsProgram('shop', '', {});
-    await computer.deploy('', answering('shop', 'Use the Dockerfile Alone'));
+    const computer = new Computer(t, cluster, { Dockerfile, code: 'own' });
+    await computer.core.deploys.deploy('one', 'shop', { kind: 'image', image: 'nginx' }, { ...CONTEXT, write() {} });
 
-    assert.deepEqual(askedIn(await computer.deploy()), []);
     assert.deepEqual(await computer.deployAsProgram('shop'), []);
 
-    assert.equal(cluster.running('shop')?.stage, 'debugging');
+    assert.equal(cluster.running('shop')?.code, 'own');
   });
+
+  it('has the Dockerfile that the user has chosen for the site, and its own for each other app', async (t) => {
+    const { cluster, computer, codes } = await deployed(t, { ...WITH_API, 'Dockerfile.new': dockerfileOf('new') });
+    await computer.deploy('Dockerfile.new', answering('shop', 'Deploy Only the Code', 'Apply and Deploy'));
+    computer.write(code(2));
+
+    await computer.deployAsProgram('shop');
+
+    assert.deepEqual([cluster.running('shop')?.dockerfile, ...codes()], ['new', 'site 2', 'api 2']);
+  });
+
+  for (const [gone, files, removed] of [
+    ['folder', {}, ['api']],
+    ['Dockerfile', { 'api/index.html': '' }, ['api/Dockerfile']],
+    ['stage', { 'api/Dockerfile': dockerfileOf('api', ['debugging']) }, []],
+  ] as const)
+    for (const place of ['a repository', 'a plain folder'])
+      it(`is nothing else if the ${gone} of an app is gone from ${place}`, async (t) => {
+        const cluster = await MemoryCluster.start(t);
+        const api = 'api: { build: { context: api, target: live }, expose: [80] }';
+        const computer = new Computer(t, cluster, { ...WITH_API, ...compose('', api) });
+        if (place === 'a plain folder') computer.remove('.git');
+        await computer.deployAsProgram('shop');
+        computer.write(files);
+        computer.remove(...removed);
+
+        for (const shown of [
+          await computer.deployAsProgram('shop'),
+          await computer.deployFromRow('shop', onlyCode()),
+          await computer.deployFromRow('shop-api', onlyCode()),
+        ])
+          assert.match(textOf(shown, 'error'), /shop-api is built from api\/Dockerfile, stage live.*Write deis/);
+        assert.equal(cluster.builds, 2);
+      });
 
   it('goes to a running app whose name the user chooses in the plan', async (t) => {
     const cluster = await MemoryCluster.start(t);
@@ -315,7 +147,7 @@ describe('What is built', LEFT_TO_CI, () => {
     await computer.deployAsProgram('store');
     computer.write({ code: 'second' });
 
-    await computer.deploy('', answering('App shop', 'store'));
+    await computer.deploy('', answering('Change Name', 'store'));
 
     assert.equal(cluster.running('store')?.code, 'second');
     assert.deepEqual(askedIn(await computer.deploy()), []);
@@ -335,7 +167,7 @@ describe('What is built', LEFT_TO_CI, () => {
       await computer.deployAsProgram('shop', '', { way: 'docker' }),
       await computer.push('shop'),
     ];
-    const [question] = askedIn(await computer.deploy());
+    const [question] = askedIn(await computer.deploy('Dockerfile.staging', answering('shop'))).slice(-1);
 
     assert.deepEqual(
       refused.map((shown) => /lacks|has no Dockerfile/.test(textOf(shown, 'error'))),
@@ -351,18 +183,21 @@ describe('What is built', LEFT_TO_CI, () => {
     const { computer, codes } = await deployed(t, WITH_API);
     computer.write(code(2));
 
-    const shown = await computer.deployFromRow('shop-api', apply());
+    const shown = await computer.deployFromRow('shop-api', onlyCode());
 
-    assert.deepEqual([textOf(shown, 'dialog', 'error'), codes()], ['', ['site 1', 'api 2']]);
+    assert.deepEqual([textOf(shown, 'error'), codes()], ['', ['site 1', 'api 2']]);
   });
 
-  it('is written again for a program only if a plan had written it', async (t) => {
-    const { computer, clone } = await deployed(t, { 'index.html': '' });
+  it('is written again only if a deploy had written it, and a user is asked first', async (t) => {
+    const { cluster, computer, clone } = await deployed(t, { 'index.html': '' });
     assert.equal(textOf(await clone().deployAsProgram('shop'), 'error'), '');
+    assert.match(textOf(await clone().deployFromRow('shop', answering()), 'dialog'), /Write Dockerfile for/);
+    assert.equal(cluster.builds, 2);
     computer.write({ Dockerfile });
-    await computer.deploy();
+    await computer.deployAsProgram('shop');
 
-    assert.match(textOf(await clone().deployAsProgram('shop'), 'error'), /built from a Dockerfile that .* lacks/);
+    for (const shown of [await clone().deployAsProgram('shop'), await clone().deployFromRow('shop', onlyCode())])
+      assert.match(textOf(shown, 'error'), /built from Dockerfile, last stage, which this folder lacks/);
   });
 
   it('is the subfolder in a push of the repository or of only that folder, but never the root in its place', async (t) => {
@@ -370,6 +205,8 @@ describe('What is built', LEFT_TO_CI, () => {
     const files = { Dockerfile, code: 'site', 'admin/Dockerfile': dockerfileOf('admin'), 'admin/code': 'admin 1' };
     const computer = new Computer(t, cluster, files);
     await computer.deployAsProgram('admin', 'admin', {});
+    // These pushes share no history.
+    await computer.core.apps.setSettings('one', 'admin', { refuseStalePushes: false }, CONTEXT);
     const pushed = async (more: Files, subtree?: string) => {
       computer.write(more);
       await computer.push('admin', subtree);
@@ -395,29 +232,18 @@ describe('What is built', LEFT_TO_CI, () => {
     assert.deepEqual(await computer.deployAsProgram('shop', 'out/b'), []);
   });
 
-  it('follows the port of the files in a push, unless their command has changed too', async (t) => {
-    const at = (port: number, command: string): Files => ({
-      Dockerfile: Dockerfile.replace('80', `${port}`),
-      'compose.yaml': `services:\n  web: { build: ., command: ${command}, ports: [${port}] }`,
+  it("keeps the port of its Compose file, and says so if the Dockerfile's has changed", async (t) => {
+    const { computer, env } = await deployed(t, {
+      Dockerfile: Dockerfile.replace('EXPOSE 80', ''),
+      'compose.yaml': 'services:\n  web: { build: ., ports: [3000] }',
     });
-    const { computer, env } = await deployed(t, at(3000, 'serve'));
-    computer.write(at(8080, 'serve'));
-    await computer.push('shop');
-    assert.equal(env()['PORT'], '8080');
-    computer.write(at(9000, 'serve 9000'));
+    await computer.deployAsProgram('shop');
+    assert.equal(env()['PORT'], '3000');
+    computer.write({ Dockerfile: Dockerfile.replace('80', '9000') });
 
-    assert.match(textOf(await computer.push('shop')), /keeps the port 8080 of its plan, but the Dockerfile has 9000/);
-  });
-
-  it("follows that port in a push although the app has a command of the user's", async (t) => {
-    const at = (port: number): Files => ({ 'compose.yaml': `services:\n  web: { build: ., ports: [${port}] }` });
-    const { computer, env } = await deployed(t, { Dockerfile: Dockerfile.replace('EXPOSE 80', ''), ...at(3000) });
-    await computer.core.apps.setSettings('one', 'shop', { commands: ['web: serve --quietly'] }, CONTEXT);
-    computer.write(at(8080));
-
-    await computer.push('shop');
-
-    assert.equal(env()['PORT'], '8080');
+    for (const shown of [await computer.deployAsProgram('shop'), await computer.push('shop')])
+      assert.match(textOf(shown), /keeps its port 3000, but its Dockerfile has 9000.*Write deis/);
+    assert.equal(env()['PORT'], '3000');
   });
 });
 
@@ -427,11 +253,10 @@ describe('A schema without migrations', () => {
   });
 
   /** The release command of the fake nodes can't run, so the command comes after the first release. */
-  async function withPush(t: TestContext, command: string, version?: number) {
+  async function withPush(t: TestContext, command: string) {
     const all = await deployed(t, { Dockerfile, ...code(1) });
     await all.computer.core.apps.setSettings('one', 'shop', { commands: [`release: ${command}`] }, CONTEXT);
     await all.computer.deployAsProgram('shop');
-    all.cluster.version = version ?? all.cluster.version;
     return all;
   }
 
@@ -439,29 +264,14 @@ describe('A schema without migrations', () => {
     const { computer, codes } = await withPush(t, 'npx prisma db push && npm run seed');
     computer.write({ ...code(2), ...schema('model A {}') });
 
-    const cancelled = textOf(await computer.deploy(), 'dialog');
+    const cancelled = textOf(await computer.deployFromRow('shop', answering()), 'dialog');
 
     assert.match(cancelled, /schema of shop has changed.*\nThis runs "npx prisma db push" from the new image/);
     assert.equal(codes()[0], 'site 1');
-    assert.match(textOf(await computer.deploy('', answering('Deploy Without It'))), /tables were left alone/);
-    assert.deepEqual([codes()[0], textOf(await computer.deploy(), 'dialog')], ['site 2', '']);
+    assert.match(
+      textOf(await computer.deployFromRow('shop', answering('Deploy Without It'))),
+      /tables were left alone/,
+    );
+    assert.deepEqual([codes()[0], textOf(await computer.deployFromRow('shop', answering()), 'dialog')], ['site 2', '']);
   });
-
-  for (const [version, command] of [
-    [4, 'npx prisma db push'],
-    [5, 'npx prisma db push && npm run seed'],
-  ] as const)
-    it(`is not left to an agent of version ${version}, even once the settings have lost the command`, async (t) => {
-      const { cluster, computer } = await withPush(t, command, version);
-      const old = /agents are old, and would push the schema/;
-      const { version: release = 0 } = cluster.record('shop').releases[0] ?? {};
-      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), old);
-      await assert.rejects(computer.setConfig('shop', { A: 'a' }), old);
-      await assert.rejects(computer.addRedisOnAgent('shop'), old);
-
-      await computer.core.apps.setSettings('one', 'shop', { commands: [] }, CONTEXT);
-      await computer.deployAsProgram('shop');
-
-      assert.match(textOf(await computer.rollBack('shop', release), 'error'), old);
-    });
 });

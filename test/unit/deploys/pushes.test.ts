@@ -8,9 +8,9 @@ import { MemoryCluster } from './memoryCluster';
 const dockerfileOf = (name: string): string => `# ${name}\nFROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n`;
 const compose = (...services: string[]): Files => ({ 'compose.yaml': ['services:', ...services].join('\n  ') });
 
-async function deployed(t: TestContext, files: Files, folder = '', { writesAppFile = true } = {}) {
+async function deployed(t: TestContext, files: Files, folder = '') {
   const cluster = await MemoryCluster.start(t);
-  const computer = Object.assign(new Computer(t, cluster, files), { writesAppFile });
+  const computer = new Computer(t, cluster, files);
   assert.match(textOf(await computer.deploy(folder, answering('Deploy'))), /is running/);
   return { cluster, computer };
 }
@@ -38,6 +38,8 @@ describe('A push of a new repository, for an app in a subfolder,', () => {
   for (const [title, root] of Object.entries({ 'has no app': {}, 'has another app': SITE }))
     it(`builds that subfolder after each edit of its Dockerfile, if the root ${title}`, async (t) => {
       const { cluster, computer } = await deployed(t, { ...root, ...ADMIN }, 'admin');
+      // These pushes share no history.
+      await cluster.onAgent(() => updateApp('admin', (app) => withSettings(app, { refuseStalePushes: false })));
       for (const edit of ['second', 'third']) {
         computer.write({ 'admin/Dockerfile': dockerfileOf(edit) });
 
@@ -56,23 +58,18 @@ describe('A push of a new repository, for an app in a subfolder,', () => {
 });
 
 describe('A push of an app that began as an image of a Compose file', () => {
-  const cases = {
-    'its service now builds': {
-      ...compose('web: { build: server, ports: [80] }'),
-      'server/Dockerfile': dockerfileOf('own'),
-    },
-    'its image is made from': { ...compose('web: { image: team/shop, ports: [80] }'), Dockerfile: dockerfileOf('own') },
-    'has replaced the Compose file': { Dockerfile: dockerfileOf('own') },
-  };
-  for (const [title, files] of Object.entries(cases))
-    it(`builds the Dockerfile that ${title}`, async (t) => {
-      const { cluster, computer } = await deployed(t, compose('web: { image: team/shop, ports: [80] }'));
-      computer.checkOut(files);
+  it('is refused until deis.jsonc says what is built', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster, compose('web: { image: team/shop, ports: [80] }'));
+    await computer.deployAsProgram('shop');
+    computer.write({ Dockerfile: dockerfileOf('other'), 'server/Dockerfile': dockerfileOf('own') });
+    assert.match(textOf(await computer.push('shop'), 'error'), /nothing to build.*Write deis\.jsonc/);
+    computer.write({ 'deis.jsonc': '{ "apps": { "site": { "folder": "server" } } }' });
 
-      await computer.push('shop');
+    await computer.push('shop');
 
-      assert.equal(cluster.running('shop')?.dockerfile, 'own');
-    });
+    assert.equal(cluster.running('shop')?.dockerfile, 'own');
+  });
 });
 
 describe('A push of a service', () => {
@@ -105,22 +102,5 @@ describe('A push of a service', () => {
 
     assert.match(said, /public at the path \/api of shop/);
     assert.doesNotMatch(said, /private/);
-  });
-
-  it('that was renamed is not taken for a removed one', async (t) => {
-    const { computer } = await deployed(t, FILES, '', { writesAppFile: false });
-    computer.write(compose(WEB, api('backend', 'cents')));
-
-    const said = textOf(await computer.push('shop-api'));
-
-    assert.match(said, /Released/);
-    assert.doesNotMatch(said, /no longer have/);
-  });
-
-  it('that was removed says so', async (t) => {
-    const { computer } = await deployed(t, FILES, '', { writesAppFile: false });
-    computer.write(compose(WEB));
-
-    assert.match(textOf(await computer.push('shop-api')), /no longer have the service of shop-api/);
   });
 });

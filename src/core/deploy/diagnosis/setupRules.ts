@@ -122,7 +122,7 @@ const MIGRATIONS = [
 
 /** A project's own script often begins with DROP TABLE, so it must not become the release command. */
 const CREATE_TABLES =
-  'In deis.jsonc, name the SQL or the command that creates it in "init", which runs only while the database is empty. A command that is safe to repeat at every deploy can go into "release". Without that file, a deploy offers a SQL file or script of the folder while the database is empty. You can also create the table with Open psql or Run Command in App.';
+  'In deis.jsonc, name the SQL or the command that creates it in "init", which runs only while the database is empty. A command that is safe to repeat at every deploy can go into "release". If the folder lacks that file, run Write deis.jsonc first. You can also create the table with Open psql or Run Command in App.';
 
 const noTable = rule([NO_TABLE], (_, { text, app }) => {
   if (app === undefined) return undefined;

@@ -16,8 +16,6 @@ export interface RecordedApp {
   readonly app: string;
   readonly kept: KeptPlan | undefined;
   readonly record: FileRecord | undefined;
-  /** A deploy has run or named SQL files of the app. */
-  readonly hasSqlFiles: boolean;
 }
 
 const WRITE = `run Write ${APP_FILE}`;
@@ -108,7 +106,7 @@ async function readAsRecorded(folders: FolderReader, top: string, recorded: Reco
 export async function readWithoutFile(
   folders: FolderReader,
   top: string | undefined,
-  recorded: RecordedApp,
+  recorded: RecordedApp & { readonly hasSqlFiles: boolean },
 ): Promise<{ readonly tables: Tables | undefined; readonly unapplied: readonly string[] }> {
   const { app, kept, record, hasSqlFiles } = recorded;
   const tables =

@@ -1,6 +1,7 @@
 /** What the deploy of one app does before and after the platform's own work. */
 import { localAddressOf, localHttpsAddressOf, publicAddressOf } from '../../apps/appAddresses';
 import { checkRelease } from '../../checks/checkRelease';
+import { APP_FILE } from '../../model/appFile';
 import { refuse } from '../../model/appRules';
 import type { AppWarning } from '../../model/checks';
 import { DeployFailure } from '../../model/deployFailure';
@@ -79,7 +80,7 @@ async function settleOrigin(
   const { change } = found;
   if (change?.isLost === true)
     throw invalidInput(
-      `${app} is built from ${change.from}, which this folder lacks, so nothing was deployed. Bring that back, name another Dockerfile with "dockerfile", or run Deploy This Folder in the window.`,
+      `${app} is built from ${change.from}, which this folder lacks, so nothing was deployed. Bring that back, name another Dockerfile with "dockerfile", or run Write ${APP_FILE} and correct the build there.`,
     );
   const sent = await withMemberContext(folders, found.source);
   return {

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { FolderReader } from '../../../ports/programs';
 import { writeNewFile } from '../../source/writeNewFile';
-import { readFolder } from '../facts/folder';
+import { readFolder, type Folder } from '../facts/folder';
 import { draftsOf, type NewFiles } from './drafts';
 import { findFallback } from './fallbacks';
 
@@ -11,19 +11,22 @@ import { findFallback } from './fallbacks';
 export const SECOND_DOCKERFILE = 'Dockerfile.production';
 
 /** It has its own ignore file, so the user's build stays as it is. That repeats the user's lines, as a member's does anyway. */
-async function draftSecondDockerfile(folders: FolderReader, folder: string): Promise<NewFiles | undefined> {
-  const project = await readFolder(folders, folder);
+export function draftSecondDockerfile(project: Folder, ignored: string): NewFiles | undefined {
   const [draft] = draftsOf({ ...project, letIn: undefined });
   // The lines of a member's own ignore file would be lost.
   if (draft?.dockerignore === undefined) return undefined;
   const { dockerignore, ...rest } = draft;
   const second = { ...rest, file: SECOND_DOCKERFILE, ignoreFile: `${SECOND_DOCKERFILE}.dockerignore` };
   if (project.names.has(second.ignoreFile)) return second;
-  if (project.member !== undefined && draft.ignoreFile !== '.dockerignore') return { ...second, dockerignore };
-  const read = (name: string) => folders.readText(folder, name);
-  const ignored = (await read('Dockerfile.dockerignore')) ?? (await read('.dockerignore')) ?? '';
-  return { ...second, dockerignore: `${ignored}\n${dockerignore}`.trimStart() };
+  const isRepeated = project.member !== undefined && draft.ignoreFile !== '.dockerignore';
+  return { ...second, dockerignore: isRepeated ? dockerignore : `${ignored}\n${dockerignore}`.trimStart() };
 }
+
+/** The text of the ignore file of the user's own Dockerfile. */
+export const readOwnIgnoreFile = async (folders: FolderReader, folder: string): Promise<string> =>
+  (await folders.readText(folder, 'Dockerfile.dockerignore')) ??
+  (await folders.readText(folder, '.dockerignore')) ??
+  '';
 
 /** The likeliest draft. Undefined if none of that name can be written for the folder. */
 export async function draftDockerfile(
@@ -31,7 +34,8 @@ export async function draftDockerfile(
   folder: string,
   name = 'Dockerfile',
 ): Promise<NewFiles | undefined> {
-  if (name === SECOND_DOCKERFILE) return await draftSecondDockerfile(folders, folder);
+  if (name === SECOND_DOCKERFILE)
+    return draftSecondDockerfile(await readFolder(folders, folder), await readOwnIgnoreFile(folders, folder));
   return name === 'Dockerfile' ? draftsOf(await readFolder(folders, folder))[0] : undefined;
 }
 

@@ -3,14 +3,27 @@ import type { DraftedApp } from '../../../file/draft';
 import { inline, type Json } from '../../../file/print';
 import type { AppKeys } from '../../../file/schema';
 
-const SINGLE = ['database', 'redis', 'uploads', 'internalName', 'release', 'health', 'stickySessions'] as const;
+const SINGLE = [
+  'folder',
+  'dockerfile',
+  'stage',
+  'image',
+  'port',
+  'database',
+  'redis',
+  'uploads',
+  'internalName',
+  'release',
+  'health',
+  'stickySessions',
+] as const;
 const BLOCKS = ['paths', 'processes', 'env'] as const;
 const NOT_APPLIED = "The project's files ask for this, but it was not applied";
 
 type Values = Readonly<Record<string, Json | undefined>>;
 
 /** A question for a value, or a number of processes, is no edit of what the app has. */
-const isText = (value: Json): boolean => typeof value === 'string' || Object.hasOwn(value as object, 'command');
+const isText = (value: Json): boolean => typeof value !== 'object' || Object.hasOwn(value as object, 'command');
 
 function withComments(running: DraftedApp, guessed: DraftedApp): DraftedApp {
   const reasons = new Map(running.reasons);

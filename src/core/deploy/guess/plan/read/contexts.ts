@@ -1,4 +1,5 @@
 /** Reads the folders that are built. Docker calls such a folder a context. */
+import { readOwnIgnoreFile, SECOND_DOCKERFILE } from '../../templates/writeDraft';
 import path from 'node:path';
 import type { FolderReader } from '../../../../ports/programs';
 import { readWholeCode, type Code } from '../../facts/code';
@@ -33,9 +34,6 @@ interface BareContext extends Place {
 }
 
 export type Context = BareContext | (Place & { readonly dockerfile: Dockerfile });
-
-/** The name of a Dockerfile that is written beside the user's. */
-export const SECOND_DOCKERFILE = 'Dockerfile.production';
 
 /** What a folder can be built from without its usual Dockerfile: another one, or a draft. `ignored` is the text of its ignore file. */
 export type Alternative = Dockerfile | { readonly project: Folder; readonly ignored: string };
@@ -87,8 +85,7 @@ export class ContextReader {
       const other = await this.#readDockerfile(folder, name);
       if (other !== undefined) return other;
     }
-    const read = (name: string) => this.#folders.readText(folder, name);
-    const ignored = (await read('Dockerfile.dockerignore')) ?? (await read('.dockerignore')) ?? '';
+    const ignored = await readOwnIgnoreFile(this.#folders, folder);
     return { project: await readFolder(this.#folders, folder), ignored };
   }
 

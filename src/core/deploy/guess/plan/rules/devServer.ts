@@ -1,28 +1,14 @@
 /** Static pages whose own Dockerfile or service starts a development server are built from another Dockerfile. */
-import type { Folder } from '../../facts/folder';
 import { isDevServer } from '../../recipe/commands';
-import { draftsOf, type NewFiles } from '../../templates/drafts';
+import { draftSecondDockerfile } from '../../templates/writeDraft';
 import { NO_CONTENTS } from '../read/contents';
-import { SECOND_DOCKERFILE, type Alternative } from '../read/contexts';
+import type { Alternative } from '../read/contexts';
 import type { Build } from './builds';
 import type { Candidate } from './candidates';
 import { expandStart } from './migrations';
 import { toPart, type Part } from './parts';
 import { findProcesses } from './processes';
 import { findTeam } from './services';
-
-/** It has its own ignore file, so the user's build stays as it is. That repeats the user's lines, as a member's does anyway. */
-function draftSecondDockerfile(project: Folder, ignored: string): NewFiles | undefined {
-  const { member, names } = project;
-  const [draft] = draftsOf({ ...project, letIn: undefined });
-  // The lines of a member's own ignore file would be lost.
-  if (draft?.dockerignore === undefined) return undefined;
-  const { dockerignore, ...rest } = draft;
-  const second = { ...rest, file: SECOND_DOCKERFILE, ignoreFile: `${SECOND_DOCKERFILE}.dockerignore` };
-  if (names.has(second.ignoreFile)) return second;
-  const isRepeated = member !== undefined && draft.ignoreFile !== '.dockerignore';
-  return { ...second, dockerignore: isRepeated ? dockerignore : `${ignored}\n${dockerignore}`.trimStart() };
-}
 
 function buildFrom(other: Alternative, { folder, place, contents }: Build): Build | undefined {
   const { sentEnvFiles, serverFiles } = 'text' in other ? other.contents : NO_CONTENTS;

@@ -1,0 +1,46 @@
+/** Decides what is built, and what goes live with it. */
+import { hasAbility } from '../../model/abilities';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { codeOnly, fromSource } from './file/codeOnly';
+import { describeUnappliedFile, findFile, fromFile } from './file/findFile';
+import { fromGuess } from './plan/fromGuess';
+import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';
+import type { Flow } from './shared/flow';
+
+/** Asks in one round trip for what the next steps would ask for one by one. */
+function readAhead({ display, parts, plans }: Flow, { id, name }: ClusterSnapshot, app: string): Promise<unknown> {
+  return display.step(`Reading the apps of ${name}`, async (context) => {
+    const run = await parts.runner.open(id, context.signal);
+    const { apps } = run.platform;
+    // A new app has no configuration.
+    const config = apps.readConfig(run, app).catch(() => undefined);
+    return await Promise.all([apps.list(run), plans.recall(id, app, context), config]);
+  });
+}
+
+/** A folder with a deis.jsonc applies it. Without one, a running app gets only new code, and a new app applies the draft of that file. */
+async function fromFolder(flow: Flow, request: FolderRequest): Promise<Deployment> {
+  const app = request.app ?? (await flow.questions.nameApp(request.source));
+  if (request.cluster !== undefined) await readAhead(flow, request.cluster, app);
+  const declared = await findFile(flow, request, app);
+  if (declared !== undefined) return await fromFile(flow, request, declared);
+  return (await codeOnly(flow, request, app)) ?? (await fromGuess(flow, request, app));
+}
+
+/** A program sees no dialog, so only a warning tells it that a deis.jsonc was left out. */
+async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<Deployment> {
+  const { cluster, source } = deployment.request;
+  if (
+    flow.questions.hasUser ||
+    deployment.declared?.isDraft === false ||
+    source.kind !== 'docker' ||
+    !hasAbility(cluster, 'databases')
+  )
+    return deployment;
+  return { ...deployment, notices: [...deployment.notices, ...(await describeUnappliedFile(flow, source.folder))] };
+}
+
+export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {
+  const chosen = request.usesPlan ? await fromFolder(flow, request) : await fromSource(flow, request);
+  return await noteUnappliedFile(flow, chosen);
+}

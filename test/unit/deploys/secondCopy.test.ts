@@ -1,0 +1,78 @@
+/** A cluster has each internal name only once, so a second copy of a site would call the first one by it. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { LEFT_TO_CI } from '../../form';
+import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
+import { CODE, Dockerfile, fileOf, open } from './declaredSite';
+
+const NAMED = { ...CODE, ...fileOf({ internalName: 'api' }) };
+const COMPOSE = {
+  ...CODE,
+  'compose.yaml': 'services:\n  web: { build: client, ports: [80] }\n  api: { build: server, expose: [80] }',
+};
+const REFUSAL = /has the internal name \w+.*would reach shop.*internalUrl/;
+const lone = (site: object): Files => ({ Dockerfile, 'deis.jsonc': JSON.stringify({ apps: { site } }) });
+
+async function deployed(t: TestContext, files: Files) {
+  const opened = await open(t, files);
+  assert.equal(textOf(await opened.computer.deployAsProgram('shop'), 'error'), '');
+  return { ...opened, names: () => opened.cluster.records.map(({ name }) => name).sort() };
+}
+
+describe('A second copy of a site with an internal name', () => {
+  it('is refused before anything is created, and goes live after the cure', async (t) => {
+    const { cluster, computer, names } = await deployed(t, NAMED);
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
+    assert.match(textOf(await computer.deployFromRow('staging', answering('Deploy')), 'error'), REFUSAL);
+    assert.deepEqual(names(), ['shop', 'shop-api', 'staging']);
+
+    computer.write(fileOf({}, { env: { API_URL: '${{api.internalUrl}}' } }));
+
+    assert.deepEqual(await computer.deployAsProgram('staging'), []);
+    assert.equal(cluster.running('staging')?.env['API_URL'], 'http://staging-api.internal');
+  });
+
+  it('is refused too if its file is drafted from Compose, and a user gets that file to correct', async (t) => {
+    const { cluster, computer, names } = await deployed(t, COMPOSE);
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.deepEqual(names(), ['shop', 'shop-api']);
+    await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
+    const clone = new Computer(t, cluster, COMPOSE);
+
+    const shown = await clone.deployFromRow('staging', ({ kind, choices }) =>
+      kind === 'dialog' ? choices[0] : undefined,
+    );
+
+    assert.match(textOf(shown, 'dialog', 'document'), /has the internal name web/);
+    assert.deepEqual(
+      [cluster.running('staging'), await clone.core.deploys.hasAppFile(clone.folder)],
+      [undefined, true],
+    );
+  });
+
+  it('is refused by a push if its worker could call that name', LEFT_TO_CI, async (t) => {
+    const { computer } = await deployed(t, lone({ internalName: 'web', processes: { worker: { command: 'work' } } }));
+    await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
+
+    assert.match(textOf(await computer.push('staging'), 'error'), REFUSAL);
+  });
+
+  it('goes without the name if nothing else in its file could call it', LEFT_TO_CI, async (t) => {
+    const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
+
+    assert.equal(textOf(await computer.deployAsProgram('staging'), 'error'), '');
+
+    assert.equal(settings('staging').internalName, null);
+  });
+
+  it('is told at each deploy and push if it runs already', LEFT_TO_CI, async (t) => {
+    const { computer } = await deployed(t, { ...CODE, ...fileOf() });
+    await computer.deployAsProgram('staging');
+    computer.write(NAMED);
+    await computer.deployAsProgram('shop');
+
+    for (const shown of [await computer.deployAsProgram('staging'), await computer.push('staging-api')])
+      assert.match(textOf(shown, 'output'), /shop-api has the internal name api/);
+  });
+});

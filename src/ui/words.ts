@@ -188,6 +188,13 @@ export function lastSeen(thing: { readonly seenAt?: number }, now = Date.now()):
 export const isStale = (cluster: Pick<ClusterSnapshot, 'state' | 'seenAt'>, now = Date.now()): boolean =>
   cluster.state === 'unknown' || lastSeen(cluster, now) !== undefined;
 
+/** For a row whose subject has not been read. */
+export function unknownState(cluster: Pick<ClusterSnapshot, 'state' | 'seenAt'>): string {
+  if (cluster.state === 'unknown') return CLUSTER_STATES.unknown;
+  const seen = lastSeen(cluster);
+  return seen === undefined ? 'unknown' : `unknown · seen ${seen}`;
+}
+
 /** Said wherever a git key is added. */
 export const GIT_KEY_POWER = "A git key can replace any app, and so read that app's configuration.";
 

@@ -115,7 +115,7 @@ describe('One status in the tree, the status bar and the pages', () => {
           voting.some(({ name }) => name === row.facts.label),
           textOf(row),
         );
-      const ready = Number(/(\d) of \d ready/.exec(textOf(nodes))?.[1]);
+      const ready = Number(/(\d) of \d ready/.exec(textOf(nodes))?.[1] ?? 0);
       assert.ok(green.length <= ready && ready <= voting.length, `${textOf(nodes)} beside ${quorum.headline}`);
     });
   });

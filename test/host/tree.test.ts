@@ -93,7 +93,7 @@ describe('The tree', () => {
     assert.deepEqual(row.update(clusterRow({ ...healthy, state: 'unreachable', nodes })), [row]);
     assert.equal(nodesText(), '5 of 5 ready');
     assert.doesNotMatch(String(row.toTreeItem().description), /healthy/);
-    assert.equal(nodesText(), '0 of 5 ready');
+    assert.equal(nodesText(), 'unknown');
   });
 
   it('A droplet that is not a member says so, and a click on the problem replaces the node', () => {

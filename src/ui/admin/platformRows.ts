@@ -9,7 +9,7 @@ import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } f
 import { tooltip } from '../rows/tooltip';
 import { worstHealth, countRunning } from '../rows/unitSummary';
 import { platformContext } from '../rows/rowContext';
-import { isStale } from '../words';
+import { isStale, unknownState } from '../words';
 
 const isOfPlatform = ({ software }: ClusterSnapshot, unit: string): boolean =>
   (software.nodeParts?.[unit] ?? subsystemOf(unit)) !== undefined;
@@ -59,8 +59,8 @@ const HINTS: Readonly<Record<PlatformSnapshot['state'], string | undefined>> = {
 function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]): string {
   if (groups.length === 0) {
     // Without quorum, the units may exist and can't be read.
-    if (['noQuorum', 'unreachable'].includes(cluster.state) && cluster.unitsSeenAt === undefined) return 'unknown';
-    if (cluster.state === 'unknown' && cluster.unitsSeenAt === undefined) return 'not checked yet';
+    if (['noQuorum', 'unreachable', 'unknown'].includes(cluster.state) && cluster.unitsSeenAt === undefined)
+      return unknownState(cluster);
     return hasAbility(cluster, 'installation') ? 'not installed' : 'not checked yet';
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;

@@ -3,7 +3,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
-import { CLUSTER_STATES, count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
+import { unknownState, CLUSTER_STATES, count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS, withoutGreen } from '../rows/icons';
 import { Row, fitParts } from '../rows/row';
 import { nodeContext } from '../rows/rowContext';
@@ -31,9 +31,10 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   const withoutQuorum = nodes.filter((node) => node.lacksQuorum === true).length;
   const ready = nodes.filter((node) => describeCondition(cluster, node) === undefined).length;
   const counted = `${ready} of ${nodes.length} ready`;
+  // Nodes that this computer can't reach may well be ready.
   const isUnknown = nodes.every((node) => node.state === 'unreachable' || isUnchecked(cluster, node));
   const summary = isUnknown
-    ? 'unknown'
+    ? unknownState(cluster)
     : isStale(cluster)
       ? `last known ${counted}`
       : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} ${withoutQuorum === 1 ? 'lacks' : 'lack'} quorum`}`;

@@ -1,8 +1,9 @@
 /** Decides what is built, and what goes live with it. */
 import { hasAbility } from '../../model/abilities';
+import { APP_FILE } from '../../model/appFile';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import { codeOnly, fromSource } from './file/codeOnly';
-import { describeUnappliedFile, findFile, fromFile } from './file/findFile';
+import { describeUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
 import { fromGuess } from './plan/fromGuess';
 import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';
 import type { Flow } from './shared/flow';
@@ -27,17 +28,20 @@ async function fromFolder(flow: Flow, request: FolderRequest): Promise<Deploymen
   return (await codeOnly(flow, request, app)) ?? (await fromGuess(flow, request, app));
 }
 
-/** A program sees no dialog, so only a warning tells it that a deis.jsonc was left out. */
+/** Says that a deis.jsonc was left out. Where it could apply, only a program needs that, because it sees no dialog. */
 async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<Deployment> {
   const { cluster, source } = deployment.request;
-  if (
-    flow.questions.hasUser ||
-    deployment.declared?.isDraft === false ||
-    source.kind !== 'docker' ||
-    !hasAbility(cluster, 'databases')
-  )
-    return deployment;
-  return { ...deployment, notices: [...deployment.notices, ...(await describeUnappliedFile(flow, source.folder))] };
+  const noted = (notices: readonly string[]): Deployment => ({
+    ...deployment,
+    notices: [...deployment.notices, ...notices],
+  });
+  if (source.kind === 'image') return deployment;
+  if (!hasAbility(cluster, 'databases')) {
+    const notice = `${APP_FILE} does not apply on ${cluster.software.title}, so the app gets none of its databases, values and settings.`;
+    return (await hasAppFile(flow, source)) ? noted([notice]) : deployment;
+  }
+  if (flow.questions.hasUser || deployment.declared?.isDraft === false || source.kind !== 'docker') return deployment;
+  return noted(await describeUnappliedFile(flow, source.folder));
 }
 
 export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {

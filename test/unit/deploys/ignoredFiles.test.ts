@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { answering, Computer, textOf, type Files, type User } from './computer';
 import { open } from './declaredSite';
@@ -25,6 +26,11 @@ describe('An .env file that git ignores', () => {
       assert.equal(await errorOf(deploy()), '');
       assert.deepEqual(envFilesIn(cluster.sent), ['.env.example', '.env.production']);
     }
+  });
+
+  it('is no warning of the plan, but one that git does not ignore is', async (t) => {
+    const { computer } = await open(t, { ...APP, '.gitignore': '.env', '.env': 'A=1', '.env.local': 'A=2' });
+    assert.match(textOf(await computer.deploy(), 'dialog'), /The build gets \.env\.local with every secret/);
   });
 
   it('is sent if a COPY names it', async (t) => {
@@ -156,9 +162,9 @@ describe('A generated static site', () => {
 
   it('is refused at once if it has a password for another server', async (t) => {
     const { cluster, computer } = await open(t, { 'index.html': '', ...PASSWORD });
-    assert.match(textOf(await computer.deploy('', answering('Deploy'))), /admin\/\\?\.htaccess protects/);
+    assert.match(textOf(await computer.deploy(), 'dialog'), /admin\/\.htaccess protects/);
     assert.match(await errorOf(computer.deployAsProgram('shop')), /admin\/\.htaccess protects/);
-    assert.equal(cluster.builds, 0);
+    assert.deepEqual([cluster.builds, readdirSync(computer.folder).includes('Dockerfile')], [0, false]);
   });
 
   it('is refused for a later password, also in a push, until those pages are left out', async (t) => {

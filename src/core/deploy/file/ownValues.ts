@@ -12,7 +12,7 @@ import type { FolderReader } from '../../ports/programs';
 import { openImage } from '../dockerfile/inImage';
 import { withStage } from '../dockerfile/stages';
 import { isDebugSwitch, distinctChoices, isOnlyExample, isReadWith, pointsToThisComputer } from '../env/ownRules';
-import { readConfigFile, readConfigLines, type ValueRules } from '../env/configLines';
+import { readConfigFile, readConfigLines, type ConfigLine, type ValueRules } from '../env/configLines';
 import { valuesIn } from '../env/envValues';
 import { EXAMPLE_FILE } from '../env/readValues';
 import { readDockerfile } from '../source/origin';
@@ -32,6 +32,8 @@ export interface OwnValue {
   readonly withheld: 'example' | 'development' | undefined;
   /** Its line, or its whole file, can't be read as it was meant. Nothing is sent with a choice that has such a value. */
   readonly problem?: string | undefined;
+  /** The rules of a draft have found it, for example through a Compose file, which may give it another name. */
+  readonly isOfDraft?: boolean;
 }
 
 export interface OwnChoice {
@@ -138,4 +140,23 @@ export async function offerOwnValues(
   return distinctChoices(choices, ({ values }) =>
     values.flatMap(({ name, source, withheld }) => (withheld === 'development' ? [] : [[name, source] as const])),
   );
+}
+
+/** Gives each value of a draft the problem of the line that it comes from. */
+export async function withProblems(folders: FolderReader, top: string, choices: readonly OwnChoice[]): Promise<OwnChoice[]> {
+  const sources = choices.flatMap(({ values }) => values.flatMap(({ source, isOfDraft }) => (isOfDraft === true ? source : [])));
+  const known = new Map<string, string>();
+  const refused: { source: string; name: string; line: ConfigLine }[] = [];
+  // Compose lets the other files refer to .env.
+  for (const source of sources.length === 0 ? [] : new Set(['.env', ...sources])) {
+    const read = await readConfigFile(folders, RULES, top, source, known);
+    for (const [name, line] of 'lines' in read ? read.lines : [])
+      if (line.problem === undefined) known.set(name, line.value);
+      else refused.push({ source, name, line });
+  }
+  const withProblem = (own: OwnValue): OwnValue => {
+    const found = refused.find(({ source, name, line }) => source === own.source && (name === own.name || (line.value !== '' && own.value.includes(line.value))));
+    return own.isOfDraft === true ? { ...own, problem: found?.line.problem } : own;
+  };
+  return choices.map((choice) => ({ ...choice, values: choice.values.map(withProblem) }));
 }

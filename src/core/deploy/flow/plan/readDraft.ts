@@ -3,7 +3,7 @@ import { isDeployFailure } from '../../../model/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
 import { isReadWith } from '../../env/ownRules';
-import type { OwnChoice, OwnValue } from '../../file/ownValues';
+import { withProblems, type OwnChoice, type OwnValue } from '../../file/ownValues';
 import { refersToStore } from '../../file/references';
 import { withoutLine } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
@@ -74,8 +74,8 @@ function readOwn({ apps }: ComparedFile): Map<string, Set<string>> {
 
 /** Each app is offered only what it gets on the developer's computer, also if only the rules of the draft have found it. */
 function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
-  const isMeant = ({ app, name, isAsked }: OwnValue): boolean =>
-    isAsked || sheets.get(app)?.envNames.has(name) === true;
+  const isMeant = ({ app, name, isAsked, problem }: OwnValue): boolean =>
+    isAsked || (problem !== undefined && !/^\w+$/.test(name)) || sheets.get(app)?.envNames.has(name) === true;
   const ownValues = all
     .map((choice) => ({ ...choice, values: choice.values.filter(isMeant) }))
     .filter(({ values }) => values.length > 0);
@@ -86,7 +86,7 @@ function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets
       .filter(({ name }) => !isOffered(app, name) && !sheet.isOwn(`env/${name}`))
       .map((each) => {
         const isAsked = secrets.some((secret) => secret.app === app && secret.name === each.name);
-        return { ...each, app, isAsked, withheld: undefined };
+        return { ...each, app, isAsked, withheld: undefined, isOfDraft: true };
       }),
   );
   if (ownValues.length === 0) return more.slice(0, 1).map(({ source }) => ({ file: source, values: more }));
@@ -157,11 +157,13 @@ export async function compareDraft(
       draft.apps.flatMap((sheet) => (sheet.key === key ? [[name, sheet] as const] : [])),
     ),
   );
+  const { folders } = flow.parts.deps.deployTools;
+  const proposal = withKnownValues(compared.proposal, sheets);
   return {
     ...common,
     refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
-    proposal: withKnownValues(compared.proposal, sheets),
-    fromProcfile: await readWarnings(flow.parts.deps.deployTools.folders, compared),
+    proposal: { ...proposal, ownValues: await withProblems(folders, source.folder, proposal.ownValues) },
+    fromProcfile: await readWarnings(folders, compared),
     compared,
     sheets,
   };

@@ -31,8 +31,10 @@ export interface Contents {
   readonly ownVariables: readonly Variable[];
   readonly examples: readonly Variable[];
   readonly reads: readonly Read[];
-  /** The .env files that a build would get. */
+  /** The .env files that .dockerignore lets into a build. */
   readonly sentEnvFiles: readonly string[];
+  /** Of those that git ignores, a build gets only the public values. */
+  readonly ignoredFiles?: readonly string[] | undefined;
   /** By path, the texts that its Dockerfile copies into the configuration of a web server. */
   readonly serverFiles?: ReadonlyMap<string, string> | undefined;
   readonly skipped: readonly Skipped[];
@@ -99,6 +101,7 @@ export async function readContents(
     .withDockerfile(dockerfile)
     .selectSent(folder, envFiles)
     .catch(() => envFiles);
+  const git = sentEnvFiles.length === 0 ? undefined : await folders.translateGitignore(folder, { withExcludes: true }).catch(() => undefined);
   const { texts: pageTexts, unread } = await readPageTexts(project, code);
   skipped.push(...unread);
   const reads = findReads({
@@ -117,6 +120,7 @@ export async function readContents(
     examples,
     reads,
     sentEnvFiles,
+    ignoredFiles: git?.names,
     skipped,
   };
 }

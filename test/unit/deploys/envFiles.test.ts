@@ -107,14 +107,20 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
   });
 
 describe("The values of a Compose file's env_file", () => {
-  const compose = { 'compose.yaml': 'services: { web: { build: ., ports: [80], env_file: web.env } }', '.gitignore': '*.env' };
+  const compose = {
+    'compose.yaml': 'services: { web: { build: ., ports: [80], env_file: web.env } }',
+    '.gitignore': '*.env',
+  };
 
   it('arrive as they were meant, or are refused with their line', async (t) => {
     const own = 'LOGIN=$2b$10$AbC\nCHAT={"room": "orders #5"}';
     const { values } = await deploy(t, { ...compose, 'web.env': own }, answering('with web.env'));
     assert.deepEqual(values, { LOGIN: '$2b$10$AbC', CHAT: '{"room": "orders #5"}' });
     const { computer } = await open(t, { Dockerfile, ...compose, 'web.env': 'A=1\nTITLE=Room #5' });
-    assert.match(textOf(await computer.deploy('', answering('with web.env')), 'error'), /web\.env can't be sent as it is\. Line 2 /);
+    assert.match(
+      textOf(await computer.deploy('', answering('with web.env')), 'error'),
+      /web\.env can't be sent as it is\. Line 2 /,
+    );
   });
 });
 

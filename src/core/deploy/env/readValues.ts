@@ -21,7 +21,10 @@ export function readValues(file: string, text: string, outer?: Variables): Map<s
   const values = new Map<string, string>();
   const known = new Map(outer);
   for (const { name, template: written } of parsed.lines) {
-    const marked = outer === undefined ? written.replaceAll(LONE_DOLLAR, PLAIN_DOLLAR) : written.replaceAll(IN_WORD, (sign, next: string) => (known.has(next) ? sign : PLAIN_DOLLAR));
+    const marked =
+      outer === undefined
+        ? written.replaceAll(LONE_DOLLAR, PLAIN_DOLLAR)
+        : written.replaceAll(IN_WORD, (sign, next: string) => (known.has(next) ? sign : PLAIN_DOLLAR));
     const template = marked.replaceAll(PLAIN_DOLLAR, () => '$$');
     values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
     known.set(name, values.get(name) ?? '');

@@ -143,8 +143,14 @@ export async function offerOwnValues(
 }
 
 /** Gives each value of a draft the problem of the line that it comes from. */
-export async function withProblems(folders: FolderReader, top: string, choices: readonly OwnChoice[]): Promise<OwnChoice[]> {
-  const sources = choices.flatMap(({ values }) => values.flatMap(({ source, isOfDraft }) => (isOfDraft === true ? source : [])));
+export async function withProblems(
+  folders: FolderReader,
+  top: string,
+  choices: readonly OwnChoice[],
+): Promise<OwnChoice[]> {
+  const sources = choices.flatMap(({ values }) =>
+    values.flatMap(({ source, isOfDraft }) => (isOfDraft === true ? source : [])),
+  );
   const known = new Map<string, string>();
   const refused: { source: string; name: string; line: ConfigLine }[] = [];
   // Compose lets the other files refer to .env.
@@ -155,7 +161,10 @@ export async function withProblems(folders: FolderReader, top: string, choices: 
       else refused.push({ source, name, line });
   }
   const withProblem = (own: OwnValue): OwnValue => {
-    const found = refused.find(({ source, name, line }) => source === own.source && (name === own.name || (line.value !== '' && own.value.includes(line.value))));
+    const found = refused.find(
+      ({ source, name, line }) =>
+        source === own.source && (name === own.name || (line.value !== '' && own.value.includes(line.value))),
+    );
     return own.isOfDraft === true ? { ...own, problem: found?.line.problem } : own;
   };
   return choices.map((choice) => ({ ...choice, values: choice.values.map(withProblem) }));

@@ -53,12 +53,19 @@ function publicLinesOf(text: string, instructions: readonly Instruction[]): stri
   return parsed.lines.flatMap(({ name, written }) => (kept.has(name) ? `${name}=${written}\n` : [])).join('');
 }
 
+/** Empty if git can't tell, so that the .gitignore files alone decide. A Mac without git offers to install it whenever it is called. */
+async function listTracked({ folders, git }: DeployTools, folder: string, signal: AbortSignal): Promise<string[]> {
+  if ((await folders.placeInRepository(folder)) === undefined) return [];
+  return await git.listTracked(folder, signal).catch(() => []);
+}
+
 export async function withoutIgnoredFiles(
-  { folders, git }: DeployTools,
+  tools: DeployTools,
   folder: string,
   { packed, instructions }: { readonly packed: PackedFolder; readonly instructions: readonly Instruction[] },
   signal: AbortSignal,
 ): Promise<WithoutIgnored> {
+  const { folders } = tools;
   const site = findGeneratedSite(instructions);
   const copied = listCopied(instructions);
   const isCopied = matching(copied);
@@ -72,8 +79,7 @@ export async function withoutIgnoredFiles(
   const named = [...candidates, ...new Set(unbuilt.map((name) => path.posix.basename(name)))];
   const found = await folders.translateGitignore(folder, { withExcludes: true, named });
   const ignored = new Set(found.names);
-  // Without git, or in a folder that is not trusted, the .gitignore files alone decide.
-  const tracked = new Set((await git.listTracked(folder, signal).catch(() => [])).flatMap(withParents));
+  const tracked = new Set((await listTracked(tools, folder, signal)).flatMap(withParents));
   const isIgnored = (name: string): boolean =>
     !tracked.has(name) && withParents(name).some((each) => ignored.has(each));
   const envFiles = candidates.filter(

@@ -111,7 +111,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     text: {
       title: 'Quotes and newlines arrive, and 1 MB of input is refused',
       async run() {
-        const values = `QUOTED="it's \\"so\\" $HOME"\nSECRET_LINES="first line\nsecond line"\n`;
+        const values = `QUOTED="it's \\"so\\" \\$HOME"\nSECRET_LINES="first line\nsecond line"\n`;
         stdoutOf(await deis.start(['config:set'], values).ended);
         const check = `[ "$QUOTED" = 'it'"'"'s "so" $HOME' ] && echo 'a  b'\nprintf '%s' "$SECRET_LINES" | wc -l\necho "$SECRET_LINES"\nexit 7`;
         assert.deepEqual(await deis('run', '-a', 'shop', check), {

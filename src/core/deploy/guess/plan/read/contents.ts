@@ -101,7 +101,10 @@ export async function readContents(
     .withDockerfile(dockerfile)
     .selectSent(folder, envFiles)
     .catch(() => envFiles);
-  const git = sentEnvFiles.length === 0 ? undefined : await folders.translateGitignore(folder, { withExcludes: true }).catch(() => undefined);
+  const git =
+    sentEnvFiles.length === 0
+      ? undefined
+      : await folders.translateGitignore(folder, { withExcludes: true }).catch(() => undefined);
   const { texts: pageTexts, unread } = await readPageTexts(project, code);
   skipped.push(...unread);
   const reads = findReads({

@@ -47,7 +47,7 @@ async function expectWholeCluster() {
   await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
   await row('Step by step').waitFor({ state: 'hidden' });
   await rowSays('Platform', '41 of 41 running');
-  await rowSays('Reserved IP', /deis-\d/);
+  await rowSays('Reserved IP', '203.0.113.');
   await rowSays('Apps', 'none');
   await ui.expand(page, VIEW, 'Security');
   await rowSays('Open ports', '22, 80, 443, 2222');

@@ -24,7 +24,11 @@ describe('a step-by-step setup on the practice cloud', SUITE_LIMIT, () => {
 
     for (const step of ['swap', 'configure', 'install', 'start', 'openPorts']) {
       const cluster = await untilNext(step);
-      assert.deepEqual([cluster.state, cluster.problem, cluster.exposure?.publicPorts], ['healthy', undefined, [22]], step);
+      assert.deepEqual(
+        [cluster.state, cluster.problem, cluster.exposure?.publicPorts],
+        ['healthy', undefined, [22]],
+        step,
+      );
       const typed = await node.exec(['bash', '-c', nextStepOf(cluster)?.command ?? ''], { timeoutMs: Infinity });
       assert.equal(typed.exitCode, 0, typed.stderr);
     }

@@ -1,5 +1,5 @@
 /** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the files that the deploy has chosen run. */
-import { APP_FILE, fieldId } from '../../core/model/appFile';
+import { APP_FILE, fieldId, isOfDraft } from '../../core/model/appFile';
 import { joinNames } from '../../core/model/format';
 import { describeEntries, SQL_DOUBTS } from '../../core/model/sqlNotes';
 import {
@@ -175,7 +175,7 @@ export async function namingAppliedSql<T>(work: (onApplied: Release['onApplied']
 
 /** The advice about `init` names a file that the app of a draft does not have yet. */
 function sayingHowToGetFile(stream: Stream, { app, data }: Release): Stream {
-  if (data.build?.record?.isDraft !== true) return stream;
+  if (!isOfDraft(data.build?.record)) return stream;
   const how = `${app.name} has no ${APP_FILE} yet, so run Write ${APP_FILE} first.`;
   const send: Stream['send'] = (event) =>
     stream.send(

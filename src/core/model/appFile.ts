@@ -40,8 +40,6 @@ export const fieldsOfKind = (fields: Fields | undefined, kind: FieldKind): [name
   );
 
 export interface FileRecord {
-  /** The file was a draft that was never saved. So no message names it, and its texts may come from files that git ignores. */
-  readonly isDraft?: boolean | undefined;
   /** The name of the file's first app. The other apps are named after it. */
   readonly site: string;
   /** The key of this app in the file. */
@@ -61,6 +59,14 @@ export interface FileRecord {
   readonly before: Fields;
 }
 
-/** Undefined for the record of a draft. */
+/**
+ * It stands in `undecided`, because agents of protocol 9 drop a field that they don't know. As the id of a command, it leaves with the next
+ * file, and returns with a rollback.
+ */
+export const DRAFT_MARK = fieldId('command', '(draft)');
+
+/** The file was a draft that was never saved. So no message names it, and its texts may come from files that git ignores. */
+export const isOfDraft = (record: FileRecord | undefined): boolean => record?.undecided.includes(DRAFT_MARK) === true;
+
 export const ifSaved = (record: FileRecord | undefined): FileRecord | undefined =>
-  record?.isDraft === true ? undefined : record;
+  isOfDraft(record) ? undefined : record;

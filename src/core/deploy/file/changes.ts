@@ -1,5 +1,6 @@
 /** Turns the differences that are applied into the changes of an app, and into the record of its new release. It does no I/O. */
 import {
+  DRAFT_MARK,
   FIELD_KINDS,
   fieldId,
   fieldsOfKind,
@@ -119,13 +120,15 @@ function recordOf(file: FileSide, live: LiveApp, decided: Decided, added: Fields
   const asBefore = changes.map(({ kind, id }) => ({ kind, name: id, wanted: live.record?.fields[id] }));
   const fields = Object.fromEntries(edited(Object.entries(declaredFields(declared, named)), asBefore));
   return {
-    ...(file.isDraft === true && { isDraft: true }),
     site: (named[0] ?? declared).name,
     key: declared.key,
     fields,
     filled: filledOf(file, live, fields, decided, added),
     former: formerOf(file, live, fields, decided),
-    undecided: decided.postponed.filter(({ verdict }) => verdict === 'conflict').map(({ id }) => id),
+    undecided: [
+      ...decided.postponed.filter(({ verdict }) => verdict === 'conflict').map(({ id }) => id),
+      ...(file.isDraft === true ? [DRAFT_MARK] : []),
+    ],
     before: live.record?.before ?? restorableFields(live.settings),
   };
 }

@@ -1,6 +1,14 @@
 /** Compares three sides of an app: the file, the file that its release has recorded, and what it has now. It does no I/O. */
 import { showsSecret } from '../../hiding/showsSecret';
-import { FIELD_KINDS, fieldId, fieldsOfKind, ifSaved, type FieldKind, type Fields } from '../../model/appFile';
+import {
+  FIELD_KINDS,
+  fieldId,
+  fieldsOfKind,
+  ifSaved,
+  isOfDraft,
+  type FieldKind,
+  type Fields,
+} from '../../model/appFile';
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
 import { leadsToData } from '../../model/dataValues';
 import { variableOf } from '../../model/databaseNames';
@@ -95,7 +103,7 @@ function judgeCount({ id, name, text, live, recorded }: Sides, app: LiveApp, dec
   // The cluster remembers the number of a type that has left with its line.
   if (returns && recorded === undefined) return undefined;
   if ((returns || leaves) && live !== recorded) return undefined;
-  if (leaves && app.record?.isDraft === true) return undefined;
+  if (leaves && isOfDraft(app.record)) return undefined;
   return app.stopped.includes(name) && text !== '0' ? 'conflict' : 'change';
 }
 

@@ -1,5 +1,5 @@
 /** Names what an app has in place of what its deis.jsonc says. It names no value. */
-import { fieldId, fieldsOfKind, type FieldKind, type Fields, type FileRecord } from '../../model/appFile';
+import { fieldId, fieldsOfKind, isOfDraft, type FieldKind, type Fields, type FileRecord } from '../../model/appFile';
 import type { AppSettings } from '../../model/appSettings';
 import { titleOfCommand } from './describe';
 import { settingFields, type LiveApp } from './fields';
@@ -23,7 +23,7 @@ export interface FileSummary {
 
 /** Undefined if the app has no deis.jsonc. */
 export function summarizeFile(record: FileRecord | undefined, config: LiveApp['config']): FileSummary | undefined {
-  if (record === undefined || record.isDraft === true) return undefined;
+  if (record === undefined || isOfDraft(record)) return undefined;
   return {
     ownValues: [
       ...fieldsOfKind(record.fields, 'value'),

@@ -56,12 +56,13 @@ export interface AppDeploy {
   readonly finish: (released: Released) => Promise<Deployed>;
 }
 
+/** Only an app of which nothing is recorded gets what the caller says. */
 async function buildAsBefore(
   folders: FolderReader,
   source: FolderSource,
   { origin, planned }: KeptOrigin,
 ): Promise<FollowedOrigin> {
-  return planned === undefined
+  return (planned ?? origin) === undefined
     ? { source, origin: await originOf(folders, source) }
     : await followOrigin(folders, source, currentBuild(planned, origin));
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { findOlderAgents, requireFloor } from '../../../src/agent/cluster/versions';
 import { OLDEST_AGENT } from '../../../src/protocol';
-import { Computer, textOf } from './computer';
+import { answering, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 async function shop(t: TestContext) {
@@ -27,6 +27,8 @@ describe('An agent below the floor', () => {
       else cluster.version = OLDEST_AGENT - 1;
 
       assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /newer agent on node-\d.*Repair Cluster/);
+      const shown = await computer.deployFromRow('shop', answering());
+      assert.match(textOf(shown, 'error'), /newer agent/, textOf(shown));
       await assert.rejects(computer.setConfig('shop', { A: '2' }), { remedy: 'updateAgents' });
       assert.equal((await computer.readConfig('shop'))['A'], '1');
       assert.equal(cluster.running('shop')?.code, 'one');

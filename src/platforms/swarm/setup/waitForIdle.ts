@@ -1,8 +1,9 @@
 /** Installing an agent restarts it, which would end the deploy, the restore or the backup that it is working on. */
 import { UNITS } from '../../../protocol';
+import { ClusterError } from '../../../core/model/errors';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import { isNodeFailure, withNode } from '../../../core/ssh/nodes';
+import { withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import { callAgent, readStatus } from '../client';
@@ -24,12 +25,12 @@ async function findWork(node: NodeConnection, signal: AbortSignal): Promise<stri
   return (await movesData(node, signal)) ? 'a backup or a restore' : undefined;
 }
 
-/** An agent that is missing or down has no work. */
+/** An agent that is missing, down or broken is not waited for, because the install may be what mends it. */
 export async function waitForIdle(run: Run, name: string): Promise<void> {
   let work: string | undefined;
   const isIdle = async (): Promise<boolean> => {
     work = await withNode(run, name, (node) => findWork(node, run.signal)).catch((error: unknown) => {
-      if (!isNodeFailure(error)) throw error;
+      if (!ClusterError.is(error)) throw error;
       return undefined;
     });
     if (work !== undefined) run.report(`Waiting for ${work} before the agent on ${name} is updated`);

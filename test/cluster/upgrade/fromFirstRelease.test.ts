@@ -139,7 +139,8 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
       const pids = await readPids();
       // The build lasts until the repair says that it waits.
       const events = new EventEmitter();
-      const [isBuilding, isWaiting] = [once(events, 'building'), once(events, 'waiting')];
+      const isBuilding = once(events, 'building');
+      const isWaiting = once(events, 'waiting');
       const { origin } = await startReceiver(t, INTERNET, (reply) => {
         events.emit('building');
         void isWaiting.then(() => reply.end());

@@ -93,7 +93,7 @@ for (const [writesAppFile, how] of WAYS) {
       it(`is new, and follows ${first}, although ${later} sorts first`, async (t) => {
         const site = await deployWithSql(t, { [`migrations/${first}`]: SCHEMA['schema.sql'] }, writesAppFile);
         site.computer.write({ [`migrations/${later}`]: Object.values(PHONE).join() });
-        await site.deploy(CHOOSE, later);
+        await (later.startsWith('0') ? site.deployQuickly() : site.deploy(CHOOSE, later));
         site.empty();
         await site.deploy();
         assert.deepEqual(site.applied, [later, first, later]);
@@ -109,7 +109,7 @@ for (const [writesAppFile, how] of WAYS) {
       const { computer } = await deployWithSql(t, { 'migrations/001_a/up.sql': SCHEMA['schema.sql'] }, writesAppFile);
       const text = 'CREATE TABLE tags (id int, at datetime);';
       computer.write({ 'migrations/002_b/up.sql': text, '003_tags.sql': text });
-      const shown = textOf(await computer.push('shop'));
+      const shown = textOf(await computer.deployAsProgram('shop', '', { sql: 'skip' }));
       for (const name of ['002_b/up.sql', '003_tags.sql']) assert.ok(shown.includes(name), name);
     });
 

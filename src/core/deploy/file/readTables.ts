@@ -34,7 +34,7 @@ export async function openSqlProject(folders: FolderReader, top: string, named: 
  * The SQL files in a folder and in the folders in it, in the order in which they run. It leaves out those that git ignores, which may be a
  * dump of real data, and which a push would lack.
  */
-export async function readSqlFolder(project: SqlProject, folder: string): Promise<SqlFile[]> {
+async function readSqlFolder(project: SqlProject, folder: string): Promise<SqlFile[]> {
   const { folders, top, ignored, failure } = project;
   if (failure !== undefined) throw failure;
   const found: string[] = [];

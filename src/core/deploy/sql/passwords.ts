@@ -2,9 +2,10 @@
 import { PASSWORD, WRITTEN_PASSWORD, type SqlFile } from './sqlFile';
 import { listStatements, routineOf, type Statement } from './statements';
 
-const FILLING = /\b(?:insert into|copy) (?:[^ (.]+\.)?([^ (]+)(?: as \w+)? ?(?:\((?!select )([^)]*)\))?([^;]*)/g;
+const FILLING = /\b(?:insert into|copy) (?:[^ (.]+\.)?([^ (]+)(?: as \w+)? ?(?:\((?!select )([^()]*)\))?([^;]*)/g;
 const SETTING = /\bupdate [^;]{0,200}?\bset ((?:(?! where )[^;])*)/g;
-const ASSIGNMENT = /(\([^()]*\)|[^ ,=]+) ?= ?((?:\([^)]*\)|[^,(])*)/g;
+const ASSIGNMENT = /(\([^()]*\)|(?<![^ ,])[^ ,=]+) ?= ?((?:\([^()]*\)|[^,])*)/g;
+const MAY_WRITE = /insert|copy|update|merge|select|call|perform/i;
 const TEXT = /'[^' ]/;
 
 /** `accounts` are the tables with a password, because an INSERT need not name its columns. */
@@ -24,9 +25,13 @@ function writesPassword({ text, bare }: Statement, accounts: ReadonlySet<string>
 export function findPasswordWriters(files: readonly SqlFile[]): Set<string> {
   const columns = files.flatMap(({ defines }) => defines).map((name) => name.split('.'));
   const accounts = new Set(columns.flatMap(([table = '', column = '']) => (PASSWORD.test(column) ? table : [])));
-  const read = files.map((file) => ({ file, statements: listStatements(file.text) }));
+  const read = files
+    .filter(({ text }) => MAY_WRITE.test(text))
+    .map((file) => ({ file, statements: listStatements(file.text) }));
   const setters = new Set(
-    read.flatMap(({ statements }) => statements.flatMap((each) => (PASSWORD.test(each.text) && routineOf(each)) || [])),
+    read.flatMap(({ statements }) =>
+      statements.flatMap((each) => (PASSWORD.test(each.text) ? (routineOf(each) ?? []) : [])),
+    ),
   );
   const writers = read.filter(
     ({ file, statements }) =>

@@ -6,4 +6,5 @@ const STEP = /(?:^|\/)v?(\d+(?:[._-]\d+)*(?![a-z\d])|\d{2,}[a-z]?)[._-]*([^/]*?)
 export const stepNumberOf = (file: string): string | undefined => STEP.exec(file)?.[1]?.replace(/^0+(?=\d)/, '');
 
 /** What stays the same when the step is renumbered. */
-export const stepTitleOf = (file: string): string | undefined => STEP.exec(file)?.[2];
+export const stepTitleOf = (file: string): string | undefined =>
+  STEP.exec(file)?.[2]?.replace(/(?:^|\.)(?:up|do)$/, '');

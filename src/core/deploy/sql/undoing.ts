@@ -9,6 +9,8 @@ export type Undoing = 'undoes' | 'mayUndo';
 
 /** People give such numbers to scripts that are no steps. */
 const FIRST_OR_LAST = /^(?:0|9{2,})$/;
+/** It spares a large file of rows from being split. */
+const MAY_TAKE_AWAY = /drop|truncate|delete|update|alter/i;
 
 export function findUndoing(all: readonly SqlFile[]): Map<string, Undoing> {
   const files = all.filter(({ isDownward, flaw }) => !isDownward && flaw === undefined);
@@ -22,7 +24,7 @@ export function findUndoing(all: readonly SqlFile[]): Map<string, Undoing> {
     const number = stepNumberOf(file.name);
     const twins = byNumber.get(number ?? '')?.filter((each) => each !== file) ?? [];
     if (number !== undefined && twins.length === 0 && !FIRST_OR_LAST.test(number)) return undefined;
-    const statements = listStatements(file.text);
+    const statements = MAY_TAKE_AWAY.test(file.text) ? listStatements(file.text) : [];
     if (!statements.some(twins.length > 0 ? isRisky : losesData)) return undefined;
     const words = new Set(statements.flatMap(({ bare }) => bare.split(/[^\p{L}\w]+/u)));
     const isNamed = (name: string): boolean => name.split('.').every((word) => words.has(word));

@@ -163,12 +163,12 @@ export const deploy: Tool = async (call) => {
       verb: 'Deploy',
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
-        : `This is its first release, so the cluster sets up the following.${'file' in made ? '' : ' Each app is public unless it is called private.'}`,
+        : 'This is its first release, so the cluster sets up the following.',
       lines: [
         `Folder: ${where.folder}`,
         ...(sql === undefined ? [] : [SQL_LINES[sql]]),
         ...steps,
-        ...('file' in made ? made.warnings : []),
+        ...made.warnings.filter((text) => !text.startsWith('Left out: ')),
         ...shortened(dropped),
       ],
       losses,

@@ -151,12 +151,7 @@ export const deploy: Tool = async (call) => {
         [dropped, deployed.firstPage ?? deployed.httpsNote ?? [], deployed.warnings ?? []].flat().join('\n'),
     };
   };
-  const steps = made.lines
-    .filter(
-      ({ kind, isChosen }) =>
-        isChosen && (!made.isReleased || 'file' in made || kind === 'app' || kind === 'dockerfile'),
-    )
-    .map(({ app, text }) => `${app}: ${text}`);
+  const steps = made.lines.filter(({ isChosen }) => isChosen).map(({ app, text }) => `${app}: ${text}`);
   return {
     confirmation: {
       app: found,

@@ -104,8 +104,10 @@ export async function ensurePoweredOff(run: Run, nodeName: string): Promise<void
 }
 
 /** Quotes what the API said to a request whose outcome was unknown, and which has had no effect. */
-export const describeCause = (unknown: ClusterError | undefined): string =>
-  unknown === undefined ? '' : `, because ${messageOf(unknown.cause ?? unknown).replace(/\.$/, '')}`;
+export function describeCause(unknown: ClusterError | undefined): string {
+  if (unknown === undefined) return '';
+  return unknown.cause === undefined ? ` (${unknown.message})` : `, because ${messageOf(unknown.cause)}`;
+}
 
 const hadNoEffect = (run: Run, verb: string, nodeName: string, unknown: ClusterError): ClusterError =>
   new ClusterError(

@@ -6,10 +6,10 @@ const CORE =
     ' ',
   );
 
-/** What makes, drafts or applies a guessed plan. */
-const WITH_PLANS = '^src/core/deploy/flow/plan/';
+/** What drafts a deis.jsonc. */
+const DRAFTS = '^src/core/deploy/flow/draft/';
 
-/** What applies and compares a deis.jsonc. Both kinds of deploy share the types in `caller.ts` and `deployment.ts`. */
+/** What applies and compares a deis.jsonc. A draft shares the types in `caller.ts` and `deployment.ts`. */
 const APPLIES_FILE = {
   path: [
     '^src/core/deploy/(addresses|dockerfile|env|file|flow/file|flow/shared|release|source|sql)/',
@@ -38,7 +38,7 @@ export default {
     {
       name: 'what-applies-deis-jsonc-guesses-nothing',
       from: APPLIES_FILE,
-      to: { path: ['^src/core/deploy/guess/', WITH_PLANS], pathNot: FOR_DOCKERFILES },
+      to: { path: ['^src/core/deploy/guess/', DRAFTS], pathNot: FOR_DOCKERFILES },
     },
     {
       name: 'deis-jsonc-and-sql-are-below-the-deploy',

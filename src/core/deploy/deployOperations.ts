@@ -12,9 +12,9 @@ import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
 import { programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
-import { describeDraftForProgram } from './flow/plan/forProgram';
+import { describeDraftForProgram } from './flow/draft/forProgram';
 import { readingOnce } from './flow/readOnce';
-import { readDrafts } from './flow/plan/readDrafts';
+import { readDrafts } from './flow/draft/readDrafts';
 import { readEnvValues } from './env/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
@@ -23,7 +23,7 @@ import { APP_FILE } from '../model/appFile';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
-import { draftOfRunning } from './flow/plan/draftFile';
+import { draftOfRunning } from './flow/draft/draftOfRunning';
 import { describeCodeOnly } from './flow/file/codeOnly';
 import { compareFile } from './flow/file/proposeFile';
 import { readWarnings } from './flow/file/readWarnings';
@@ -60,7 +60,12 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         rollout: (_deployment, work) => work(context),
       };
       const flow = flowOf({ display, questions: programQuestions(areas.databases, display) });
-      const [deployed] = await deploy(flow, { usesPlan: false, cluster: parts.snapshotOf(clusterId), app, source });
+      const [deployed] = await deploy(flow, {
+        isWholeFolder: false,
+        cluster: parts.snapshotOf(clusterId),
+        app,
+        source,
+      });
       if (deployed === undefined) throw new Error(`The deploy of ${app} has no result.`);
       return deployed;
     },
@@ -93,7 +98,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       const flow = flowOf(caller);
       const { folder } = await findSource(
         flow,
-        { usesPlan: true, cluster, app, source: { kind: 'docker', folder: given } },
+        { isWholeFolder: true, cluster, app, source: { kind: 'docker', folder: given } },
         app,
       );
       const text = await draftOfRunning(flow, cluster, app, folder);

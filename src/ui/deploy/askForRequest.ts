@@ -85,7 +85,10 @@ export async function askForRequest(
     isFree: () => existing === undefined && !asksWhere,
   });
   if (named === undefined) return undefined;
-  return { request: { usesPlan: false, cluster, app: named.app, source }, setsTarget: () => named.setsTarget === true };
+  return {
+    request: { isWholeFolder: false, cluster, app: named.app, source },
+    setsTarget: () => named.setsTarget === true,
+  };
 }
 
 function withPlan(
@@ -101,7 +104,7 @@ function withPlan(
   let named: Named | undefined;
   return {
     request: {
-      usesPlan: true,
+      isWholeFolder: true,
       cluster,
       app: ofRow,
       source: folderSource(way),

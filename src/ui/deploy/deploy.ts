@@ -42,7 +42,7 @@ export async function offerToRepeat(
   if ((await showWarning(message, again)) !== again) return;
   const request: Deployment['request'] =
     isPlanned && source.kind === 'docker'
-      ? { usesPlan: true, cluster, app, source }
-      : { usesPlan: false, cluster, app, source };
+      ? { isWholeFolder: true, cluster, app, source }
+      : { isWholeFolder: false, cluster, app, source };
   await deployAgain(services, request, app, {});
 }

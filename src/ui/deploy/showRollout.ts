@@ -18,11 +18,11 @@ export async function showRollout(
   { request, apps }: Deployment,
   work: (context: RolloutContext) => Promise<Deployed[]>,
 ): Promise<Deployed[]> {
-  const { cluster, app, source, usesPlan } = request;
+  const { cluster, app, source, isWholeFolder } = request;
   const output = deployOutput(services);
   const title = `Deploying ${app} to ${cluster.name}`;
   output.start(title);
-  const unfinished = { clusterId: cluster.id, app, source, ...(usesPlan && { isPlanned: usesPlan }) };
+  const unfinished = { clusterId: cluster.id, app, source, ...(isWholeFolder && { isPlanned: isWholeFolder }) };
   return await withProgress(title, async (progress) => {
     const addresses = new Map<string, Promise<string | undefined>>();
     const context = {

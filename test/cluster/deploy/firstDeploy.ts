@@ -87,7 +87,7 @@ export function runPlan(
   };
   const questions = { ...programQuestions(operator.databases, display), ...answers };
   return operator.deploys.run(
-    { usesPlan: true, cluster, app, source: { kind: 'docker', folder } },
+    { isWholeFolder: true, cluster, app, source: { kind: 'docker', folder } },
     { display, questions },
   );
 }

@@ -136,7 +136,7 @@ describe('A deis.jsonc', () => {
 
     computer.remove('deis.jsonc', CRASHES);
     computer.write(compose('two'));
-    assert.match(textOf(await computer.deploy()), /^shop has no deis.jsonc.* not applied: MODE\./);
+    assert.match(textOf(await computer.deployAsProgram('shop')), /^shop has no deis.jsonc.*Compose file.*not applied/);
     assert.equal(cluster.running('shop')?.env['MODE'], 'one');
   });
 

@@ -132,7 +132,7 @@ describe("The plan before an app's first release", () => {
       createCluster: () => Promise.reject(new Error('Cancelled')),
     };
     const request = {
-      usesPlan: true,
+      isWholeFolder: true,
       cluster: undefined,
       app: 'shop',
       source: { kind: 'docker', folder: computer.folder },
@@ -214,7 +214,7 @@ describe("The plan before an app's first release", () => {
     const { core, folder } = computer;
     const source = { kind: 'docker', folder } as const;
     const request = {
-      usesPlan: true,
+      isWholeFolder: true,
       cluster: core.snapshot() as never,
       app: 'shop',
       source,

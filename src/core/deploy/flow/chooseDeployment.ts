@@ -4,7 +4,7 @@ import { APP_FILE } from '../../model/appFile';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import { codeOnly, fromSource } from './file/codeOnly';
 import { describeUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
-import { fromGuess } from './plan/fromGuess';
+import { fromGuess } from './draft/fromGuess';
 import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';
 import type { Flow } from './shared/flow';
 
@@ -45,6 +45,6 @@ async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<De
 }
 
 export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {
-  const chosen = request.usesPlan ? await fromFolder(flow, request) : await fromSource(flow, request);
+  const chosen = request.isWholeFolder ? await fromFolder(flow, request) : await fromSource(flow, request);
   return await noteUnappliedFile(flow, chosen);
 }

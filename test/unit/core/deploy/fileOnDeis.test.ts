@@ -11,7 +11,7 @@ it("A deploy to Deis V1 says that the folder's deis.jsonc does not apply there",
     const folders = { list: () => Promise.resolve(files) };
     const flow = { questions: { hasUser: true }, parts: { deps: { deployTools: { folders } } } } as unknown as Flow;
     const source = { kind, folder: 'shop', withChanges: false };
-    return (await chooseDeployment(flow, { usesPlan: false, cluster, app: 'shop', source })).notices.join();
+    return (await chooseDeployment(flow, { isWholeFolder: false, cluster, app: 'shop', source })).notices.join();
   };
 
   for (const kind of ['docker', 'git'] as const) {

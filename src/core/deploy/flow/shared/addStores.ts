@@ -18,7 +18,7 @@ export async function addStores(
   { request, stores = [] }: Deployment,
   { mayErase, report }: Rollout,
 ): Promise<void> {
-  if (request.usesPlan) report('Preparing the release');
+  if (request.isWholeFolder) report('Preparing the release');
   const { cluster } = request;
   for (const store of stores) {
     const owner = { cluster, app: store.app, mayErase };

@@ -3,8 +3,8 @@ import { joinNames } from '../../../model/format';
 import { BROWSER_WILL_ASK } from '../../../model/https';
 import { needsDns } from '../../../model/providers';
 import type { Deployed } from '../../release/appDeploy';
-import type { Deployment } from '../shared/deployment';
-import type { Flow } from '../shared/flow';
+import type { Deployment } from './deployment';
+import type { Flow } from './flow';
 import { APP_FILE } from '../../../model/appFile';
 import { refersToAddress } from '../../file/references';
 
@@ -22,7 +22,7 @@ function describeSetUp({ declared }: Deployment) {
   };
 }
 
-/** The checks may see a secure cookie that the plan has not. Addresses that are in the apps' values by now must keep their scheme. */
+/** The checks may see a secure cookie that the file does not name. Addresses that are in the apps' values by now must keep their scheme. */
 async function followChecks({ plans, display }: Flow, deployment: Deployment, results: readonly Deployed[]) {
   const { request } = deployment;
   const setUp = describeSetUp(deployment);

@@ -9,7 +9,7 @@ import type { Flow } from '../shared/flow';
 import type { WrittenDraft } from '../../guess/templates/writeDraft';
 import { readRunning } from '../file/readDeclared';
 import { findSource } from '../shared/findSource';
-import { draftOfRunning } from './draftFile';
+import { draftOfRunning } from './draftOfRunning';
 import { compareDraft, readDraft } from './readDraft';
 
 /** The texts by their paths, with slashes, from the requested folder. */

@@ -99,12 +99,17 @@ function toNode(
   // A new node of the same name replaces the old one.
   const old = known?.instanceId === node.instanceId ? known : undefined;
   const isNew = before === undefined ? undefined : findNewcomer(before, node);
-  const condition = conditionOf(node, quorum) ?? old?.condition ?? (isNew === undefined ? 'up' : 'booting');
+  const condition =
+    conditionOf(node, quorum) ?? (old && onceAnswering(old.condition)) ?? (isNew === undefined ? 'up' : 'booting');
   if (isNew !== undefined) return { instanceId: node.instanceId, condition, ...(condition === 'up' ? {} : { isNew }) };
   // After its power-off a machine counts as unreachable until the provider lists it as off.
   if (condition === 'silent' && old?.condition === 'off') return old;
   return { ...old, instanceId: node.instanceId, condition };
 }
+
+/** The condition of a node that answers, while it can't be told whether it votes. */
+const onceAnswering = (before: NodeCondition): NodeCondition =>
+  before === 'off' ? 'booting' : before === 'silent' ? 'up' : before;
 
 /** Undefined if the scene knows the machine as a member. */
 export function findNewcomer(

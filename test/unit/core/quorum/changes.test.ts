@@ -131,6 +131,15 @@ describe('The timeline of Show Quorum', () => {
     assert.deepEqual(tell(clusterOf(), first, all), ['no quorum: nothing can be changed or moved']);
   });
 
+  it('The timeline tells that a node is on or answers again, although there is still no quorum', () => {
+    const rest = { 1: OFF, 2: OFF, 3: OFF, 5: ALONE } as const;
+
+    assert.deepEqual(tell(clusterOf({ ...rest, 4: OFF }), clusterOf({ ...rest, 4: ALONE })), ['deis-4 on']);
+    assert.deepEqual(tell(clusterOf({ ...rest, 4: SILENT }), clusterOf({ ...rest, 4: ALONE })), [
+      'deis-4 answers again',
+    ]);
+  });
+
   it('The timeline says nothing more of members that were cut off when the others lose quorum too', () => {
     const split = { 4: ALONE, 5: ALONE } as const;
     const lost = { 1: OFF, 2: ALONE, 3: ALONE, ...split } as const;

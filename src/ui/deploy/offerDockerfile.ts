@@ -19,7 +19,7 @@ type Item = vscode.QuickPickItem & {
 /** As in the `when` of the Explorer's menu. */
 const DOCKERFILE_NAME = /^(?:docker|container)file(?:$|[.-])|\.dockerfile$/i;
 const CANCEL: Item = { label: '$(close) Cancel', description: 'nothing is written' };
-export const FOR_AGENT: vscode.QuickPickItem = {
+const FOR_AGENT: vscode.QuickPickItem = {
   label: `$(sparkle) ${ASK_AGENT}`,
   description: 'prepares a prompt, and deploys nothing',
 };

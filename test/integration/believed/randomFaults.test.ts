@@ -20,7 +20,7 @@ import { openReadyCluster, type ReadyCluster } from '../readyCluster';
 import { assertOnlyTrueLines, type Event } from './events';
 import { Simulator, type Droplet, type Truth } from './simulator';
 
-const { DEIS_TEST_SEEDS = '1', DEIS_TEST_MOVES = '10' } = process.env;
+const { DEIS_TEST_SEEDS = '4', DEIS_TEST_MOVES = '14' } = process.env;
 /** The user's default. */
 const SETTING = { practiceSpeed: 60 } as const;
 const APP = 'shop';

@@ -71,7 +71,7 @@ describe('deis_plan', () => {
   });
 });
 
-it('deis_deploy hides the values of the .env files that it can read', async (t) => {
+it('deis_deploy hides the values of the .env files, and deis_plan shows no plan if it cannot read one', async (t) => {
   const files = {
     Dockerfile,
     '.dockerignore': '*.env',
@@ -79,12 +79,13 @@ it('deis_deploy hides the values of the .env files that it can read', async (t) 
     '.envs/.production/.django': 'KEY=other-token',
   };
   const { cluster, computer, useTool } = await openEditor(t, files);
-  writeFileSync(path.join(computer.home, 'outside'), '');
-  symlinkSync(path.join(computer.home, 'outside'), path.join(computer.folder, 'unreadable.env'));
   cluster.before('prepareArchive', () =>
     Promise.reject(new AgentError('buildFailed', 'It ended.', ['got first-secret, other-token'])),
   );
   assert.match((await useTool('deis_deploy')).text, /got \[hidden\], \[hidden\]/);
+  writeFileSync(path.join(computer.home, 'outside'), '');
+  symlinkSync(path.join(computer.home, 'outside'), path.join(computer.folder, 'unreadable.env'));
+  assert.match((await useTool('deis_plan')).text, /^Error: [^<]*All output is withheld[^<]*$/);
 });
 
 it('deis_deploy names the address for logins, even if a value has it', async (t) => {

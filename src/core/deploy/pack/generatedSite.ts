@@ -3,7 +3,7 @@ import path from 'node:path';
 import { asPlace } from '../../model/origin';
 import { wordsOf, type Instruction } from '../dockerfile/parse';
 
-export interface GeneratedSite {
+interface GeneratedSite {
   /** The folder that is served: empty, or with a slash at its end. Absent: a step of the Dockerfile builds it. */
   readonly root?: string;
 }

@@ -1,10 +1,9 @@
 /** What a deis.jsonc must never cost: a key, a private value, or the knowledge of what was applied. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { answering, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 
@@ -118,8 +117,8 @@ describe('A deis.jsonc', () => {
       'migrations/002_local.sql': 'CREATE TABLE b (id serial);',
     });
     computer.writesAppFile = true;
-    await computer.deploy('', answering('Edit as File'));
-    assert.match(read(computer), /^ *"skip"/m);
+    await computer.deploy('', answering("Don't Run It", 'Edit as File'));
+    assert.doesNotMatch(read(computer), /^ *"skip".*002_local/m);
     const clone = new Computer(t, cluster, { Dockerfile, ...committed, 'deis.jsonc': read(computer) });
     assert.equal(textOf(await clone.deployAsProgram('shop'), 'error'), '');
   });
@@ -141,7 +140,7 @@ describe('A deis.jsonc', () => {
   });
 
   it('is not written with an image that only .env names', async (t) => {
-    const { cluster, computer } = await open(t, {
+    const { computer } = await open(t, {
       '.env': 'IMG=example/hidden:1',
       'compose.yaml': `services:
   web: { build: ., ports: [80] }
@@ -150,13 +149,6 @@ describe('A deis.jsonc', () => {
     computer.writesAppFile = true;
     await computer.deploy('', answering('Edit as File'));
     assert.doesNotMatch(read(computer), /hidden/);
-    computer.remove('deis.jsonc');
-
-    const shown = await computer.deploy('', answering('shop-search', 'Add', 'Deploy'));
-    assert.equal(cluster.records.length, 2);
-    assert.match(textOf(shown), /No deis\.jsonc was written/);
-    await assert.rejects(computer.call(writeAppFile, { app: 'shop', folder: computer.folder }), /runs an image/);
-    assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), false);
   });
 
   it('is not sent to a build in another spelling, which Windows and macOS read too', async (t) => {

@@ -179,6 +179,15 @@ describe('Write deis.jsonc', LEFT_TO_CI, () => {
     assert.match(await writeFile(), /"image": "team\/blog:1".*"team\/blog:2".*\n.*"port": 80\b.*8080/);
   });
 
+  it('leaves an image for the user to fill in if no committed file names it', async (t) => {
+    const { computer, writeFile } = await deployed(t, compose('web: { image: "team/hidden:1", ports: [80] }'));
+    computer.write({ '.env': 'IMAGE=team/hidden:1', ...compose('web: { image: "${IMAGE}", ports: [80] }') });
+
+    assert.doesNotMatch(await writeFile(), /hidden/);
+
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /deis\.jsonc has a mistake in line/);
+  });
+
   it('copies no command that only a draft has had', async (t) => {
     const { cluster, computer, writeFile } = await deployed(t, {
       Dockerfile,

@@ -44,13 +44,16 @@ interface Drafting {
   readonly guess: AppKeys | undefined;
 }
 
-function draftImage({ key, live, guess }: Drafting): { keys: AppKeys; warning: string | undefined } {
-  const image = live.image ?? guess?.image;
-  return {
-    keys: { image: image ?? 'unknown', port: live.port ?? guess?.port },
-    warning:
-      image === undefined ? `The cluster has not recorded the image of "${key}". Name it in "image".` : undefined,
-  };
+const withoutTag = (image = ''): string => image.replace(/(?::[^:/@]+)?(?:@.*)?$/, '');
+
+/** An image that the committed Compose file does not name may come from `.env`, so the user has to fill it in. */
+function draftImage({ kept, key, live, guess }: Drafting): { keys: AppKeys; warning: string | undefined } {
+  const { image = guess?.image, port = guess?.port, record } = live;
+  const isFromCompose = kept?.usesCompose === true && !hadFile({ kept, record });
+  if (image !== undefined && (!isFromCompose || withoutTag(image) === withoutTag(guess?.image)))
+    return { keys: { image, port }, warning: undefined };
+  const warning = `No committed file names the image that "${key}" runs. Write it into "image" before you deploy.`;
+  return { keys: { image: '', port }, warning };
 }
 
 /** A build that is gone is written as it was recorded, for the user to correct. @throws ClusterError invalidInput */
@@ -140,7 +143,7 @@ export async function draftOfRunning(
       live: { ...live, record: ifSaved(live.record) },
       build: keys,
       guess,
-      procfileTypes: [...parseProcfile((keys.image ? '' : await folders.readText(folder, procfile)) ?? '').keys()],
+      procfileTypes: [...parseProcfile((keys.image !== undefined ? '' : await folders.readText(folder, procfile)) ?? '').keys()],
       stopSeconds: stopSeconds ?? {},
       init: await draftInit(drafting),
     });

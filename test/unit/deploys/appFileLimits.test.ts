@@ -106,7 +106,7 @@ describe('A deis.jsonc', () => {
     assert.deepEqual(cluster.records, []);
   });
 
-  it('is written without a skipped file that a clone lacks', async (t) => {
+  it('is also applied in a clone that lacks a skipped file, because git ignores it', async (t) => {
     const committed = {
       'package.json': '{ "dependencies": { "pg": "8" } }',
       'migrations/001_a.sql': "CREATE TABLE users (password text); INSERT INTO users VALUES ('admin');",
@@ -118,7 +118,7 @@ describe('A deis.jsonc', () => {
     });
     computer.writesAppFile = true;
     await computer.deploy('', answering("Don't Run It", 'Edit as File'));
-    assert.doesNotMatch(read(computer), /^ *"skip".*002_local/m);
+    assert.match(read(computer), /^ *"skip"/m);
     const clone = new Computer(t, cluster, { Dockerfile, ...committed, 'deis.jsonc': read(computer) });
     assert.equal(textOf(await clone.deployAsProgram('shop'), 'error'), '');
   });

@@ -132,8 +132,9 @@ const pathsOf = (given: readonly string[] = []): string[] => given.map((name) =>
 
 async function listInit(project: SqlProject, file: AppFile, { key, init }: DeclaredApp): Promise<Listing> {
   const skipped = pathsOf(init?.skip);
+  // A clone lacks the files that git ignores.
   for (const [index, name] of skipped.entries())
-    if (!(await isFile(project, name).catch(() => false)))
+    if (!isInIgnored(name, project.ignored) && !(await isFile(project, name).catch(() => false)))
       throw mistakeAt(
         file,
         ['apps', key, 'init', 'skip', index],
@@ -176,7 +177,7 @@ export async function readTables(
   const mayLackSql = (app.database ?? false) !== false && app.release === undefined && scripts.length === 0;
   if (entries.length + skipped.length === 0 && !mayLackSql)
     return scripts.length === 0 ? undefined : { sql: [], scripts, hashes: {} };
-  const project = await openSqlProject(folders, top, entries);
+  const project = await openSqlProject(folders, top, [...entries, ...skipped]);
   const { reader, seen, missing, base, ...listing } = await listInit(project, file, app);
   const listed = [...listing.listed];
   const read = [...reader.files.values()];

@@ -143,7 +143,9 @@ export async function draftOfRunning(
       live: { ...live, record: ifSaved(live.record) },
       build: keys,
       guess,
-      procfileTypes: [...parseProcfile((keys.image !== undefined ? '' : await folders.readText(folder, procfile)) ?? '').keys()],
+      procfileTypes: [
+        ...parseProcfile((keys.image !== undefined ? '' : await folders.readText(folder, procfile)) ?? '').keys(),
+      ],
       stopSeconds: stopSeconds ?? {},
       init: await draftInit(drafting),
     });

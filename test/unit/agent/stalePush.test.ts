@@ -15,18 +15,20 @@ const byOldAgent = (app: AppRecord, summary: string, tag: string): AppRecord => 
   ...app,
   releases: [{ id: '', version: app.releases.length + 1, summary, tag, createdAt: 0 }, ...app.releases],
 });
+const PLAIN = { isForced: false };
+/** Without `PLAIN`, the push has -o force, so a missing commit is a warning. */
 const check = (app: AppRecord, ancestors: string[], more = {}): string =>
-  checkPush(app, { head: { id: '' }, ancestors, isShallow: false, isForced: false, ...more }) ?? 'fine';
+  checkPush(app, { head: { id: '' }, ancestors, isShallow: false, isForced: true, ...more }) ?? 'fine';
 
 describe('A push that lacks the last pushed commit', () => {
   it('needs -o force unless it is shallow, and is only warned of if the setting is off', () => {
     const strict = pushed(NEW, A);
     const app = { ...strict, settings: { refuseStalePushes: false } };
-    assert.match(check(app, []), /does not contain commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
-    assert.throws(() => check(strict, []), /-o force/);
-    assert.equal(check(strict, [], { isForced: true }), check(app, []));
+    assert.match(check(app, [], PLAIN), /does not contain commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
+    assert.throws(() => check(strict, [], PLAIN), /-o force/);
+    assert.equal(check(strict, []), check(app, [], PLAIN));
     assert.deepEqual(
-      [check(NEW, []), check(strict, [A]), check(strict, [], { isShallow: true })],
+      [check(NEW, [], PLAIN), check(strict, [A], PLAIN), check(strict, [], { ...PLAIN, isShallow: true })],
       ['fine', 'fine', 'fine'],
     );
   });

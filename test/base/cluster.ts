@@ -66,9 +66,12 @@ export class Cluster {
       publicAddress: addressesOf(index).public,
       privateAddress: addressesOf(index).private,
     }));
+    const provider = await createProviders(options).open('digitalocean');
+    // There is no account here, and the swap step asks for the size of the disk.
+    const cloud = { ...provider.cloud, listSizes: () => Promise.resolve([]) };
     const run: Run = {
       clusterId: id,
-      provider: { ...(await createProviders(options).open('digitalocean')), nodes: openSsh },
+      provider: { ...provider, cloud, nodes: openSsh },
       platform: createDeisPlatform(),
       journal: new JournalFile(path.join(stage.folder, 'journal.json'), journal),
       secrets,

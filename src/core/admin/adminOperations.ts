@@ -107,9 +107,9 @@ export function createAdminOperations(parts: OperatorParts, rereadApps: (cluster
       change(clusterId, {
         steps: (platform, spec) => [
           ...orderSteps(platform, 'openPorts'),
-          ...(spec.stepByStep === true
-            ? remainingSteps(spec, platform)
-            : [...(platform.users?.adminSteps ?? []), reopenPortsStep(platform.ports.public, platform.users)]),
+          ...(spec.stepByStep === true ? remainingSteps(spec, platform) : (platform.users?.adminSteps ?? [])),
+          // A setup leaves a port alone that the user has restricted to some addresses.
+          reopenPortsStep(platform.ports.public, platform.users),
         ],
         command: GUIDE_STEPS.openPorts,
         context,

@@ -189,6 +189,20 @@ describe("The guide's steps one by one", () => {
     assert.deepEqual([harness.world.controller.calls, harness.world.controller.mode], [[], 'disabled']);
   });
 
+  it('Open Router Ports also opens a port that the user has opened only to her own address', async () => {
+    await create(BY_STEPS);
+    await typeSteps();
+    const [firewall] = harness.world.cloud.firewalls;
+    assert.ok(firewall);
+    Object.assign(firewall, {
+      inbound: [...firewall.inbound, { protocol: 'tcp', ports: '80', addresses: ['203.0.113.7'] }],
+    });
+
+    await COMMANDS.openPorts();
+
+    assert.equal(await operator.admin.checkPorts(id, context().signal), true);
+  });
+
   it('Open Router Ports closes registration on any cluster, and needs a platform for that', async () => {
     await create({ ...SPEC, installPlatform: false, openPorts: false });
     await assert.rejects(COMMANDS.openPorts(), offers('startPlatform'));

@@ -10,10 +10,15 @@ const isLogin = ({ searchParams, search }: URL, from: URL): boolean =>
   searchParams.has('client_id') || searchParams.has('SAMLRequest') || search.includes(from.hostname);
 
 /** Empty if the redirect needs no word. The result has no path or query, which may be secret. */
-export function judgeRedirect(routing: Routing, from: URL, to: URL): Pick<Visit, 'leadsTo' | 'needsHttps'> {
+export function judgeRedirect(routing: Routing, from: URL, to: URL): Pick<Visit, 'leadsTo' | 'needsHttps' | 'needsCertificate'> {
   const hosts = routing.routes.flatMap(({ app, hosts: own }) => [...own, localHost(app)]);
   // The nodes don't know the port on the user's computer.
   const isServed = hosts.includes(to.hostname) && (to.port === '' || to.hostname.endsWith(`.${LOCAL_DOMAIN}`));
   if (!isServed) return isLogin(to, from) ? {} : { leadsTo: `${to.protocol}//${to.host}`.slice(0, MAX_SUBJECT) };
-  return to.protocol === 'https:' && httpsOfferOf(routing) !== 'on' ? { needsHttps: true } : {};
+  if (to.protocol !== 'https:') return {};
+  if (httpsOfferOf(routing) !== 'on') return { needsHttps: true };
+  const { tls, trustedProxies = [] } = routing;
+  // A trusted proxy may have a certificate of its own.
+  const isCertified = trustedProxies.length > 0 || tls?.certificates.some(({ host }) => host === to.hostname) === true;
+  return isCertified ? {} : { needsCertificate: true };
 }

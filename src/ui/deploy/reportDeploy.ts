@@ -59,7 +59,8 @@ export async function reportResult(
     const isSecure = address.startsWith('https:');
     const note = (isSecure ? httpsNote : undefined) ?? firstPage ?? httpsNote;
     const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
-    const chosen = await showInfo(message, open, ...(httpsNote === undefined || isSecure ? [] : [secure]));
+    const isHttpsOff = httpsNote !== undefined && !isSecure && deployed.needsCertificate !== true;
+    const chosen = await showInfo(message, open, ...(isHttpsOff ? [secure] : []));
     if (chosen === open) await vscode.commands.executeCommand('deis.app.open', target);
     if (chosen === secure) await vscode.commands.executeCommand('deis.https.enable', target);
     return;

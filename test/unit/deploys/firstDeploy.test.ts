@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { swarmApps } from '../../../src/platforms/swarm/apps/swarmApps';
 import type { Plan } from '../../../src/ui/tools/folderPlan';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { deployApp } from '../../../src/ui/deploy/deploy';
@@ -363,6 +364,18 @@ describe('A first deploy over HTTP', () => {
       assert.match(textOf(shown), /is running at .* logins may work only over HTTPS/);
       assert.match(choicesIn(shown), /Enable HTTPS…/);
     });
+
+  it('names the missing certificate if HTTPS is on', async (t) => {
+    const { computer } = await open(t, withCookie('true'));
+    const readDetails = swarmApps.readDetails.bind(swarmApps);
+    t.mock.method(swarmApps, 'readDetails', async (...given: Parameters<typeof readDetails>) => ({
+      ...(await readDetails(...given)),
+      certificates: [{ domain: 'shop.example.com', state: 'failed', hasSharedQuota: false }],
+    }));
+    const shown = await computer.deploy('', answering('Deploy'));
+    assert.match(textOf(shown), /logins may work only over HTTPS.* no certificate yet/);
+    assert.doesNotMatch(textOf(shown) + choicesIn(shown), /Enable HTTPS/);
+  });
 
   it('says nothing about a cookie that is not secure', async (t) => {
     const { computer } = await open(t, withCookie('false'));

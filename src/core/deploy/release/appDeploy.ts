@@ -40,6 +40,8 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly browserAddress?: string;
   /** Whole sentences, if `address` begins with `http://` although the app's logins may need HTTPS. */
   readonly httpsNote?: string;
+  /** Comes with `httpsNote` if HTTPS is on, and only the certificate is missing. */
+  readonly needsCertificate?: boolean;
   /** What the checks have found in the new release so far. `warnings` has their texts too. */
   readonly findings?: readonly AppWarning[];
 }

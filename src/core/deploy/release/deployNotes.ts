@@ -5,6 +5,9 @@ import type { Rotation, Visit } from '../../ports/apps';
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;
 
+export const NO_CERTIFICATE =
+  "The app has no certificate yet. The cluster orders one by itself, and the app's row says why if it does not come.";
+
 /** Undefined stands for no answer. */
 export const isGoodAnswer = (status: number | undefined): boolean => status !== undefined && status < 500;
 
@@ -16,7 +19,8 @@ export const describeBadAnswer = (status: number | undefined): string =>
  * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.
  * `httpsAddress` is the app's, if it has one on this computer.
  */
-export function describeFirstPage({ status, leadsTo, needsHttps }: Visit, httpsAddress?: string): string | undefined {
+export function describeFirstPage(visit: Visit, httpsAddress?: string): string | undefined {
+  const { status, leadsTo, needsHttps, needsCertificate } = visit;
   if (leadsTo !== undefined) return `Its first page leads to ${leadsTo}, which this cluster does not serve.`;
   const notes = [];
   if (needsHttps === true)
@@ -25,6 +29,7 @@ export function describeFirstPage({ status, leadsTo, needsHttps }: Visit, httpsA
         ? 'Its first page leads to HTTPS, which this cluster does not serve yet. Run Enable HTTPS.'
         : `Its first page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
     );
+  if (needsCertificate === true) notes.push(`Its first page leads to HTTPS. ${NO_CERTIFICATE}`);
   if (status === 404)
     notes.push(
       'Its first page is 404 (not found). That is normal for an API, but for a site it means that its pages are missing.',

@@ -17,6 +17,10 @@ const noteFor = (location: string, more: Partial<Routing> = {}): string =>
     judgeRedirect({ domain: 'test', routes, ...more }, new URL('http://shop.test'), new URL(location)),
   ) ?? '';
 
+const withCertificate = (host: string): Partial<Routing> => ({
+  tls: { thumbprint: '', certificates: [{ host, id: '', file: '', redirectFrom: 0, expiresAt: Infinity }] },
+});
+
 describe('The end of a deploy', () => {
   it('names a first page that is 404', () => assert.match(describeFirstPage({ status: 404 }) ?? '', /is 404/));
 
@@ -27,8 +31,15 @@ describe('The end of a deploy', () => {
 
   it('offers HTTPS, unless the cluster or a proxy has it', () => {
     assert.match(noteFor('https://shop.test'), /Run Enable HTTPS/);
-    assert.equal(noteFor('https://shop.test', { tls: { thumbprint: '', certificates: [] } }), '');
+    assert.equal(noteFor('https://shop.test', withCertificate('shop.test')), '');
     assert.equal(noteFor('https://shop.test', { trustedProxies: ['10.0.0.0/8'] }), '');
+  });
+
+  it('names a missing certificate if HTTPS is on, unless a proxy may have its own', () => {
+    const other = withCertificate('blog.test');
+    assert.match(noteFor('https://shop.test', other), /leads to HTTPS.* no certificate yet/);
+    assert.doesNotMatch(noteFor('https://shop.test', other), /Enable HTTPS/);
+    assert.equal(noteFor('https://shop.test', { ...other, trustedProxies: ['10.0.0.0/8'] }), '');
   });
 
   it('says nothing of another app, or of an outside login', () => {

@@ -3,6 +3,7 @@ import { joinNames } from '../../../model/format';
 import { BROWSER_WILL_ASK } from '../../../model/https';
 import { needsDns } from '../../../model/providers';
 import type { Deployed } from '../../release/appDeploy';
+import { NO_CERTIFICATE } from '../../release/deployNotes';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';
 import { APP_FILE } from '../../../model/appFile';
@@ -58,21 +59,33 @@ function describeHttps(address: string, others: readonly Deployed[]): string {
  * The checks see no cookie that only a login sets, so a first deploy says if the code asks for a secure one. That is no warning, because the
  * code may choose by a condition, and some browsers accept such a cookie from localhost.
  */
-function findNote(deployment: Deployment, own: Deployed, others: readonly Deployed[]): string | undefined {
+async function findNote(
+  flow: Flow,
+  deployment: Deployment,
+  own: Deployed,
+  others: readonly Deployed[],
+): Promise<Pick<Deployed, 'httpsNote' | 'needsCertificate'>> {
   const setUp = describeSetUp(deployment);
-  if (setUp === undefined) return undefined;
-  if (own.browserAddress?.startsWith('https:') === true) return describeHttps(own.browserAddress, others);
+  if (setUp === undefined) return {};
+  if (own.browserAddress?.startsWith('https:') === true) return { httpsNote: describeHttps(own.browserAddress, others) };
   const isUntold = own.address.startsWith('http://') && own.firstPage === undefined && !isWarned(own);
-  return setUp.cause !== undefined && isUntold
-    ? `${setUp.cause}, so logins may work only over HTTPS. Run Enable HTTPS.`
-    : undefined;
+  if (setUp.cause === undefined || !isUntold) return {};
+  const need = `${setUp.cause}, so logins may work only over HTTPS.`;
+  return (await isHttpsOn(flow, deployment, own.app))
+    ? { httpsNote: `${need} ${NO_CERTIFICATE}`, needsCertificate: true }
+    : { httpsNote: `${need} Run Enable HTTPS.` };
+}
+
+/** The cluster's snapshot may be older than the setup that turned it on, so the app's names are read. */
+async function isHttpsOn({ apps }: Flow, { request }: Deployment, app: string): Promise<boolean> {
+  const details = await apps.readDetails(request.cluster.id, app, AbortSignal.timeout(READ_MS)).catch(() => undefined);
+  return details?.certificates?.some(({ state }) => state !== 'off' && state !== 'impossible') === true;
 }
 
 export async function noteSecureCookie(flow: Flow, deployment: Deployment, found: Deployed[]): Promise<Deployed[]> {
   const results = await withBrowserAddresses(flow, deployment, found);
-  return results.map((each) => {
-    const others = results.filter((other) => other !== each);
-    const httpsNote = each.app === deployment.request.app ? findNote(deployment, each, others) : undefined;
-    return httpsNote === undefined ? each : { ...each, httpsNote };
-  });
+  const own = results.find(({ app }) => app === deployment.request.app);
+  const others = results.filter((each) => each !== own);
+  const note = own && (await findNote(flow, deployment, own, others));
+  return results.map((each) => (each === own ? { ...each, ...note } : each));
 }

@@ -10,7 +10,11 @@ const isLogin = ({ searchParams, search }: URL, from: URL): boolean =>
   searchParams.has('client_id') || searchParams.has('SAMLRequest') || search.includes(from.hostname);
 
 /** Empty if the redirect needs no word. The result has no path or query, which may be secret. */
-export function judgeRedirect(routing: Routing, from: URL, to: URL): Pick<Visit, 'leadsTo' | 'needsHttps' | 'needsCertificate'> {
+export function judgeRedirect(
+  routing: Routing,
+  from: URL,
+  to: URL,
+): Pick<Visit, 'leadsTo' | 'needsHttps' | 'needsCertificate'> {
   const hosts = routing.routes.flatMap(({ app, hosts: own }) => [...own, localHost(app)]);
   // The nodes don't know the port on the user's computer.
   const isServed = hosts.includes(to.hostname) && (to.port === '' || to.hostname.endsWith(`.${LOCAL_DOMAIN}`));

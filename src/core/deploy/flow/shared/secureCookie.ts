@@ -67,7 +67,8 @@ async function findNote(
 ): Promise<Pick<Deployed, 'httpsNote' | 'needsCertificate'>> {
   const setUp = describeSetUp(deployment);
   if (setUp === undefined) return {};
-  if (own.browserAddress?.startsWith('https:') === true) return { httpsNote: describeHttps(own.browserAddress, others) };
+  if (own.browserAddress?.startsWith('https:') === true)
+    return { httpsNote: describeHttps(own.browserAddress, others) };
   const isUntold = own.address.startsWith('http://') && own.firstPage === undefined && !isWarned(own);
   if (setUp.cause === undefined || !isUntold) return {};
   const need = `${setUp.cause}, so logins may work only over HTTPS.`;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { findOlderAgents, requireFloor } from '../../../src/agent/cluster/versions';
-import { OLDEST_AGENT } from '../../../src/protocol';
+import { needOf, OLDEST_AGENT } from '../../../src/protocol';
 import { answering, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -33,6 +33,10 @@ describe('An agent below the floor', () => {
       assert.equal((await computer.readConfig('shop'))['A'], '1');
       assert.equal(cluster.running('shop')?.code, 'one');
     });
+
+  it("lets a program search logs, whose answer also counts the app's requests", () => {
+    for (const name of ['searchLogs', 'traffic'] as const) assert.equal(needOf(name, {} as never).version, 1);
+  });
 
   it('stops a push', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);

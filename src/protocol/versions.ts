@@ -29,7 +29,17 @@ export const FROZEN: ReadonlySet<string> = new Set<keyof Requests>([
     'recoverDatabase',
   ] as const),
   // Reading logs and saving data.
-  ...(['logs', 'searchLogs', 'traffic', 'config', 'copyData', 'listFiles', 'readFile', 'databaseLogin', 'redisLogin'] as const),
+  ...([
+    'logs',
+    'searchLogs',
+    'traffic',
+    'config',
+    'copyData',
+    'listFiles',
+    'readFile',
+    'databaseLogin',
+    'redisLogin',
+  ] as const),
   ...(['dumpDatabase', 'backUpNow', 'listBackups', 'downloadBackup', 'backupPassphrase'] as const),
 ]);
 

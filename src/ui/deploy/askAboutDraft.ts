@@ -44,16 +44,18 @@ export async function askAboutDraft(
   cluster: ClusterSnapshot | undefined,
   canRename: boolean,
 ): Promise<DraftAnswer | undefined> {
-  const { app, folder, subfolders, proposal, refusals } = proposed;
+  const { app, folder, subfolders, proposal, refusals, maySave, hasFile } = proposed;
   const { rules } = (await services.operator.get()).plans;
   const changes = proposal === undefined ? [] : listChanges(proposal, proposed.fromProcfile);
   const problems = listProblems(proposed);
-  const others = [EDIT, ...(canRename && proposal ? [RENAME] : []), ASK_AGENT];
+  const others = [...(hasFile ? [] : [EDIT]), ...(canRename && proposal ? [RENAME] : []), ASK_AGENT];
   const lines = [
     ...problems.flatMap((text) => [text, '']),
     ...fitIntoDialog(changes),
     ...(changes.length > 0 ? [''] : []),
-    `The plan is saved as ${APP_FILE}. To change something first, choose "${EDIT}".`,
+    maySave
+      ? `The plan is saved as ${APP_FILE}. To change something first, choose "${EDIT}".`
+      : `The plan is not saved, because ${APP_FILE} would also apply to the app of the folder's other Dockerfile.`,
   ];
   const ask = () =>
     proposal === undefined
@@ -75,5 +77,5 @@ export async function askAboutDraft(
   if (answer === EDIT) return { choice: 'edit' };
   if (answer === RENAME) return { choice: 'rename', app: (await askForName(services, proposed, cluster)) ?? app };
   if (answer === ASK_AGENT) await askAgent({ folder, clusterId: cluster?.id, app, subfolders });
-  return typeof answer === 'object' ? { ...answer, isSaved: true } : undefined;
+  return typeof answer === 'object' ? { ...answer, isSaved: maySave } : undefined;
 }

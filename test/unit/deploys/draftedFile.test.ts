@@ -1,9 +1,9 @@
 /** What the deis.jsonc of a first deploy carries, and what its comments say. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM node\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
@@ -43,6 +43,11 @@ describe('The drafted deis.jsonc', () => {
     assert.match(text, /\/\/ "uploads": .*only an example/);
   });
 
+  it('has no health path from a file that git ignores', async (t) => {
+    const ignored = { '.gitignore': 'fly.toml', 'fly.toml': '[[http_service.checks]]\npath = "/up/Summer2026"\n' };
+    assert.doesNotMatch((await draft(t, { Dockerfile, ...ignored }, 'Edit as File')).text, /Summer2026/);
+  });
+
   it('explains the address "/."', async (t) => {
     const files = {
       'client/package.json': '{ "scripts": { "build": "vite build" }, "devDependencies": { "vite": "6" } }',
@@ -60,4 +65,33 @@ describe('The drafted deis.jsonc', () => {
     assert.match(text, /"STRIPE_KEY": \{ "ask": true \}/);
     assert.equal(textOf(askedIn(await computer.deploy())), '');
   });
+});
+
+describe('A second app from another Dockerfile of the folder', () => {
+  const FILE = { 'deis.jsonc': '{ "apps": { "site": {} } }' };
+  async function start(t: TestContext, files: Files) {
+    const computer = new Computer(t, await MemoryCluster.start(t), {
+      Dockerfile,
+      'Dockerfile.docs': Dockerfile,
+      ...files,
+    });
+    await computer.deployAsProgram('shop');
+    async function builtAgain(app: string): Promise<string | undefined> {
+      assert.equal(textOf(await computer.deployAsProgram(app), 'error'), '');
+      return (await computer.core.plans.read(CLUSTER, app, CONTEXT)).origin?.dockerfile;
+    }
+    return { computer, builtAgain };
+  }
+
+  for (const hasFile of [true, false])
+    it(`leaves the first app's build alone, ${hasFile ? 'with' : 'without'} a deis.jsonc`, async (t) => {
+      const { computer, builtAgain } = await start(t, hasFile ? FILE : {});
+
+      const shown = await computer.deploy('Dockerfile.docs', answering('New app', 'docs', 'Deploy'));
+
+      assert.equal(textOf(shown, 'error'), '');
+      assert.deepEqual([await builtAgain('shop'), await builtAgain('docs')], ['Dockerfile', 'Dockerfile.docs']);
+      assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), hasFile);
+      assert.equal(shown.find(({ kind }) => kind === 'dialog')?.choices.includes('Edit as File'), !hasFile);
+    });
 });

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
-import { settingsOf } from '../../../src/agent/cluster/appRecord';
+import { settingsOf, updateApp } from '../../../src/agent/cluster/appRecord';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
@@ -45,6 +45,8 @@ async function deployed(t: TestContext, files: Files) {
 }
 
 interface Recorded {
+  origin?: unknown;
+  pulled?: unknown;
   record?: { fields: Record<string, string> };
 }
 
@@ -219,5 +221,45 @@ describe('Write deis.jsonc', LEFT_TO_CI, () => {
     computer.write({ 'api/code': 'second' });
     await computer.push('shop-database');
     assert.equal(cluster.running('shop-database')?.code, 'second');
+  });
+});
+
+describe('A site of an early version', () => {
+  /** Version 0.4.0 recorded neither a plan nor a build in the cluster. */
+  async function unrecorded(t: TestContext, files: Files) {
+    const site = await deployed(t, files);
+    editReleases(site.cluster, (build) => Object.assign(build, { record: undefined, origin: undefined }));
+    await site.cluster.onAgent(() => updateApp('shop', (app) => ({ ...app, plan: undefined })));
+    return site;
+  }
+
+  it('never gets the last stage in place of the one that its Compose file builds', async (t) => {
+    const { cluster, computer, writeFile } = await unrecorded(t, {
+      Dockerfile: `${Dockerfile.replace('\n', ' AS live\n')}FROM live AS debugging\n`,
+      ...compose('web: { build: { context: ., target: live }, ports: [80] }'),
+    });
+
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /stage live.*Write deis\.jsonc/);
+
+    assert.equal(cluster.builds, 1);
+    assert.equal(parseAppFile(await writeFile()).apps[0]?.stage, 'live');
+  });
+
+  it('is still told of its Compose file after a deploy has recorded its build', LEFT_TO_CI, async (t) => {
+    const { deployInEachWay } = await unrecorded(t, { Dockerfile, ...compose(WEB) });
+
+    for (const said of await deployInEachWay()) assert.match(said, OF_COMPOSE);
+  });
+
+  it('gets its new code although the name of another image is not recorded', async (t) => {
+    const file = '{ "apps": { "site": {}, "search": { "image": "team/search:1", "port": 80 } } }';
+    const { cluster, computer } = await deployed(t, { Dockerfile, 'deis.jsonc': file });
+    // Agents up to version 0.7.0 recorded no such name.
+    editReleases(cluster, (build) => Object.assign(build, { record: undefined, pulled: undefined }));
+    computer.checkOut({ Dockerfile, code: 'second' });
+
+    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+
+    assert.equal(cluster.running('shop')?.code, 'second');
   });
 });

@@ -21,6 +21,7 @@ import { withUnapplied } from '../../guess/plan/draft/unapplied';
 import { draftFolder } from '../../guess/plan/draftFolder';
 import { canBuild, readDockerfile } from '../../source/origin';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from '../file/readDeclared';
+import { findComposeBuild } from '../file/recordedBuild';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 
@@ -62,7 +63,8 @@ async function draftBuild(drafting: Drafting): Promise<{ keys: AppKeys; warning:
   const planned = plannedApp(kept, name);
   const origin = currentBuild(planned, live.origin);
   if (origin === undefined && (planned ?? live.image) !== undefined) return draftImage(drafting);
-  const recorded: NonNullable<typeof origin> = origin ?? { place: '', dockerfile: 'Dockerfile' };
+  const ofCompose = (origin ?? kept) === undefined ? (await findComposeBuild(folders, folder))?.other : undefined;
+  const recorded: NonNullable<typeof origin> = origin ?? ofCompose ?? { place: '', dockerfile: 'Dockerfile' };
   const seen = seenFrom(recorded, await folders.placeInRepository(folder));
   const isOutside = seen.place.startsWith('../');
   const outside = path.resolve(folder, seen.place);
@@ -84,7 +86,8 @@ async function draftBuild(drafting: Drafting): Promise<{ keys: AppKeys; warning:
     },
     warning: isGone
       ? `"${key}" was built from ${describeOrigin(recorded)}, which this folder lacks. Check its "folder", "dockerfile" and "stage".`
-      : undefined,
+      : ofCompose &&
+        `The cluster has not recorded the build of "${key}", so this is that of the Compose file. Check it.`,
   };
 }
 

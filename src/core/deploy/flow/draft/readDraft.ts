@@ -1,4 +1,5 @@
 /** Drafts the deis.jsonc of a folder, and compares that draft with the cluster. It changes nothing. */
+import { APP_FILE } from '../../../model/appFile';
 import { isDeployFailure } from '../../../model/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
@@ -45,12 +46,20 @@ async function compareText(
   flow: Flow,
   request: FolderRequest,
   app: string,
-  { source: { folder }, draft }: Drafted,
+  { source: { folder, dockerfile: chosenDockerfile }, draft }: Drafted,
 ): Promise<ComparedFile | string> {
   const { text, dockerfiles, usesCompose } = draft;
   try {
     const file = parseAppFile(text);
-    return await compareFile(flow, request, { app, folder, file, dockerfiles, isDraft: true, usesCompose });
+    return await compareFile(flow, request, {
+      app,
+      folder,
+      file,
+      dockerfiles,
+      isDraft: true,
+      usesCompose,
+      chosenDockerfile,
+    });
   } catch (error) {
     if (isDeployFailure(error) && error.fileLine !== undefined) return withoutLine(error.message);
     throw error;
@@ -142,7 +151,20 @@ export async function compareDraft(
     ...draft.warnings,
     ...draft.questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
   ];
-  const common = { app, folder: source.folder, subfolders: choices.subfolders, draft, drafted, warnings };
+  const { folders } = flow.parts.deps.deployTools;
+  const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
+  const hasFile = names.includes(APP_FILE);
+  const maySave = !hasFile && (source.dockerfile === 'Dockerfile' || !names.includes('Dockerfile'));
+  const common = {
+    app,
+    folder: source.folder,
+    subfolders: choices.subfolders,
+    draft,
+    drafted,
+    warnings,
+    maySave,
+    hasFile,
+  };
   const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
   if (typeof compared !== 'object') {
     if (compared !== undefined) refusals.push({ text: `The drafted file has a mistake. ${compared}`, source: '' });
@@ -157,7 +179,6 @@ export async function compareDraft(
       draft.apps.flatMap((sheet) => (sheet.key === key ? [[name, sheet] as const] : [])),
     ),
   );
-  const { folders } = flow.parts.deps.deployTools;
   const proposal = withKnownValues(compared.proposal, sheets);
   return {
     ...common,

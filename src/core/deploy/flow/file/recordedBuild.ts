@@ -1,15 +1,26 @@
 /** Finds in a folder what a running app was built from. It changes nothing, and never takes another Dockerfile. */
 import path from 'node:path';
 import { APP_FILE } from '../../../model/appFile';
+import { ignoring } from '../../../model/errors';
 import { currentBuild, type PlannedApp } from '../../../model/keptPlan';
 import { describeOrigin, seenFrom, type Origin } from '../../../model/origin';
 import type { AppToDeploy, FolderSource } from '../../../ports/apps';
 import type { FolderReader } from '../../../ports/programs';
 import { readPorts } from '../../dockerfile/exposedPorts';
 import { hasStage, withStage } from '../../dockerfile/stages';
+import { buildOf } from '../../file/appFile';
 import { describeKeptPort } from '../../file/withoutFile';
+import { draftFolder } from '../../guess/plan/draftFolder';
 import { draftDockerfile, type WrittenDraft } from '../../guess/templates/writeDraft';
-import { contextOf, folderAbove, hashDockerfile, hasFolder, readDockerfile, sourceOf } from '../../source/origin';
+import {
+  canBuild,
+  contextOf,
+  folderAbove,
+  hashDockerfile,
+  hasFolder,
+  readDockerfile,
+  sourceOf,
+} from '../../source/origin';
 import type { RunningApp } from './readDeclared';
 
 export interface RecordedBuild extends Pick<AppToDeploy, 'source' | 'planned'> {
@@ -36,6 +47,21 @@ const describeGone = (app: string, from: string): string =>
 /** The folder that the site was deployed from, for an app that is built from `folder` at `place`. */
 export const topOf = (folder: string, place = ''): string | undefined =>
   place === '' ? folder : folderAbove(folder, place);
+
+/**
+ * Versions up to 0.4.0 recorded neither a plan nor a build in the cluster, so their app may have come from the folder's Compose file.
+ * Undefined if no such file has the app. `other` is what that file builds, unless that is the last stage of the folder's Dockerfile.
+ */
+export async function findComposeBuild(
+  folders: FolderReader,
+  folder: string,
+): Promise<{ readonly other?: Origin } | undefined> {
+  const draft = await draftFolder(folders, folder).catch(ignoring('invalidInput'));
+  if (draft?.usesCompose !== true) return undefined;
+  const build = draft.apps[0] && buildOf(draft.apps[0].set);
+  if (build === undefined || !(await canBuild(folders, folder, build))) return {};
+  return build.place === '' && build.dockerfile === 'Dockerfile' && build.stage === undefined ? {} : { other: build };
+}
 
 /** For an app that has no recorded build. */
 async function buildAsGiven(folders: FolderReader, given: FolderSource, app: string): Promise<RecordedBuild> {

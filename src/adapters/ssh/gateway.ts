@@ -1,3 +1,4 @@
+import { ClusterError, isCancelled } from '../../core/model/errors';
 import { SSH_PORT } from '../../core/model/network';
 import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
 import type { Clock, Disposable } from '../../core/ports/host';
@@ -46,6 +47,7 @@ export function createNodeGateway(deps: Deps): NodeGateway {
 
 class Gateway implements NodeGateway {
   readonly #kept = new Map<string, Kept>();
+  #isDisposed = false;
 
   constructor(private readonly deps: Deps) {}
 
@@ -58,7 +60,12 @@ class Gateway implements NodeGateway {
       return lease(connection, () => this.#release(kept));
     } catch (error) {
       this.#release(kept);
-      throw error;
+      if (!isCancelled(error) || signal?.aborted === true || this.#isDisposed) throw error;
+      // Another caller has ended the shared attempt. As a cancel, that would stop this caller's operation without a word.
+      throw new ClusterError(`The connection to ${endpoint.name} was closed before it was ready.`, {
+        code: 'sshUnreachable',
+        remedy: 'tryAgain',
+      });
     }
   }
 
@@ -70,6 +77,7 @@ class Gateway implements NodeGateway {
   }
 
   dispose(): void {
+    this.#isDisposed = true;
     for (const kept of [...this.#kept.values()]) {
       this.#drop(kept);
     }

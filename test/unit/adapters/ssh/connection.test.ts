@@ -361,6 +361,24 @@ describe('The connections of a gateway', () => {
     });
   });
 
+  it('a caller whose attempt to connect is ended by another caller may try again, and is not cancelled', async (t) => {
+    const sshd = await startSshd({ hostKeys: [hostKey], userKey, onExec });
+    const gateway = gatewayTo(sshd.port);
+    t.after(() => {
+      gateway.dispose();
+      return sshd.close();
+    });
+    const forgotten = gateway.connect(endpoint);
+    gateway.forget('c1', 'deis-1');
+    await assert.rejects(forgotten, { code: 'sshUnreachable' });
+
+    // While a setup pins a node's new key, the tree connects with other trusted keys than the setup.
+    const overtaken = gateway.connect(endpoint);
+    const other = gateway.connect({ ...endpoint, trustedHostKeys: [...endpoint.trustedHostKeys, makeKey().public] });
+    await assert.rejects(overtaken, { code: 'sshUnreachable' });
+    assert.equal((await other).isOpen, true);
+  });
+
   it('connecting continues if one of several callers aborts, and stops if all do', async () => {
     const sshd = await startSshd({ hostKeys: [hostKey], userKey, onExec });
     const gateway = gatewayTo(sshd.port);

@@ -1,11 +1,14 @@
 import { hasAbility } from '../../core/model/abilities';
+import { ignoring } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/providers';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import { confirm, tell } from '../dialogs';
+import { confirm, showWarning, tell } from '../dialogs';
 import { platformWords } from '../platformWords';
 import { withProgress } from '../progress';
+import { REMEDIES, runRemedy } from '../reportError';
+import { Target } from '../target';
 import { list } from '../words';
 
 const BUTTON = 'Open Ports';
@@ -32,10 +35,20 @@ export const openPorts = clusterCommand(
     await withProgress(`Opening the ports of ${name}`, (context) => admin.openPorts(id, context));
     if (dns.lastCheck(id)?.state === 'failed') void dns.check(id).catch(() => undefined); // The tree shows its result.
     const registration = areOpen || !hasAbility(cluster, 'users') ? '' : ' Registration is closed.';
-    const next = cluster.guideSteps === undefined ? '' : ' The setup is complete. Next, run Deploy App.';
-    tell(call, `Ports ${portsOf(cluster)} of ${name} are ${areOpen ? 'already ' : ''}open.${registration}${next}`);
+    const result = `Ports ${portsOf(cluster)} of ${name} are ${areOpen ? 'already ' : ''}open.${registration}`;
+    if (call.by === 'program' || cluster.guideSteps === undefined) tell(call, result);
+    else if (await admin.readAccount(id).catch(ignoring('loginRejected')))
+      tell(call, `${result} The setup is complete. Next, run Deploy App.`);
+    else void offerLogIn(id, result);
   },
 );
+
+/** Another user has registered first, or registration was closed while strangers could reach the controller. */
+async function offerLogIn(clusterId: string, result: string): Promise<void> {
+  const { title } = REMEDIES.logIn;
+  const advice = `No administrator could be created, so you can't deploy yet. If you have registered one, run ${title}. If not, run Change Registration, register with the Deis client, and close registration again.`;
+  if ((await showWarning(`${result} ${advice}`, title)) === title) await runRemedy('logIn', new Target(clusterId));
+}
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const where = reachedFrom(cluster);

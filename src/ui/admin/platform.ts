@@ -87,16 +87,12 @@ export function platformCommand(verb: Verb): Command {
     }
     const state = stateOf(await readAgain(operator, found.cluster));
     const needless = state && texts.needless[state];
-    if (texts.confirmation === undefined || needless === undefined) {
-      if (!(await isConfirmed(texts, name))) return;
-      // Also on a platform that runs: a start that the user has typed has registered no administrator.
-      await run();
-      if (texts.confirmation !== undefined) {
-        tell(call, `${name}: ${texts.done}`);
-        return;
-      }
-    }
-    void tellNextStep(operator.find(id), `${name}: ${needless ?? texts.done}`);
+    if (needless === undefined && !(await isConfirmed(texts, name))) return;
+    // A command that the user has typed does less than ours: its start registers no administrator, and after its uninstall
+    // Resume Setup would install the platform again.
+    if (needless === undefined || verb !== 'stop') await run();
+    if (needless === undefined && texts.confirmation !== undefined) tell(call, `${name}: ${texts.done}`);
+    else void tellNextStep(operator.find(id), `${name}: ${needless ?? texts.done}`);
   };
 }
 

@@ -20,10 +20,13 @@ const advise = (command: RetryCommand, before = ''): Advice => ({
 /** What brings the cluster closer to a platform that serves apps. Undefined: nothing is left, or it is unknown. */
 function findAdvice(cluster: ClusterSnapshot): Advice | undefined {
   const { state, platform, exposure, software } = cluster;
+  const areClosed = exposure !== undefined && isShielded(exposure, software.publicPorts);
   const next = nextStepOf(cluster);
   if (next !== undefined) {
     const command = GUIDE_STEPS[next.id];
-    if (next.id === 'openPorts') return advise(command, 'Its ports are still closed. ');
+    // That step may have failed after it opened the ports, such as at the DNS records.
+    if (next.id === 'openPorts')
+      return advise(command, areClosed ? 'Its ports are still closed. ' : 'The setup has not finished. ');
     return { sentence: `Next, run ${command.title}, or type in an SSH terminal: ${next.command}`, command };
   }
   if (state === 'setupStopped')
@@ -31,7 +34,6 @@ function findAdvice(cluster: ClusterSnapshot): Advice | undefined {
   if (!hasAbility(cluster, 'installation') || cluster.unitsSeenAt !== undefined) return undefined;
   if (platform === undefined || platform.state === 'notInstalled') return advise(GUIDE_STEPS.install);
   if (platform.state !== 'complete') return advise(GUIDE_STEPS.start);
-  const areClosed = exposure !== undefined && isShielded(exposure, software.publicPorts);
   return areClosed ? advise(GUIDE_STEPS.openPorts, 'Its ports are closed. ') : undefined;
 }
 

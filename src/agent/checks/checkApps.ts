@@ -6,9 +6,9 @@ import { readApp, type AppRecord } from '../cluster/appRecord';
 import { hasCode, messageOf } from '../errors';
 import { log, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { copyData } from './copyData';
-import { findUnusedVariable, lookAtDatabase, lookAtPage, PAGE_KINDS } from './look';
+import { findUnusedVariable, httpsOfferFor, lookAtDatabase, lookAtPage, PAGE_KINDS } from './look';
 import { lookAtFiles } from './lookAtFiles';
-import { checksOf, dismissWarning, warningsOf } from './warnings';
+import { checksOf, dismissWarning, storeFindings, warningsOf } from './warnings';
 
 /** How long a deploy waits. The look after it goes on, and what it finds later appears under the app's row. */
 const WAIT_MS = { beforeDeploy: 7 * SECOND, afterDeploy: 1.6 * SECOND } as const;
@@ -68,12 +68,19 @@ export class AppChecks {
       if (isDue)
         await lookAt(agent, app, [lookAtFiles, lookAtDatabase, ...(isPageDue(app, pauseMs) ? [lookAtPage] : [])]);
       else if (hasConnected(agent, app)) await lookAt(agent, app, [lookAtDatabase]);
+      else if (hasGotCertificate(agent, app)) await lookAt(agent, app, [endCertificateWarning]);
     }
   }
 }
 
 const hasConnected = (agent: Agent, app: AppRecord): boolean =>
   checksOf(app).findings.some(({ kind }) => kind === 'unusedDatabase') && findUnusedVariable(agent, app) === undefined;
+
+const hasGotCertificate = (agent: Agent, app: AppRecord): boolean =>
+  checksOf(app).findings.some(({ kind }) => kind === 'needsCertificate') && httpsOfferFor(agent, app) === 'on';
+
+/** A new app's certificate usually comes within seconds, so the warning does not wait for the next look. */
+const endCertificateWarning: Look = (_, app) => storeFindings(app, ['needsCertificate'], []);
 
 export const CHECK_HANDLERS = {
   checkApp: async (agent, _, input) => ({ warnings: await checkApp(agent, input) }),

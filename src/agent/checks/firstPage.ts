@@ -6,11 +6,10 @@ import { joinNames } from '../../core/model/format';
 import { PROBE_AGENT } from '../../core/model/traffic';
 import { PORTS } from '../../protocol';
 import { MAX_SUBJECT, type Finding } from '../../protocol/checks';
-import type { HttpsOffer } from '../router/httpsOffer';
 import { open, type Target } from '../system/http';
 import { SECOND } from '../system/timing';
 import { findDebugModes, PROBED_PATHS, type Answer } from './debugSigns';
-import { findHttpsNeed, findRedirectLoop, setsSecureCookie } from './httpsSigns';
+import { findHttpsNeed, findRedirectLoop, setsSecureCookie, type SiteHttps } from './httpsSigns';
 import { readLinks, resolveLink } from './pageLinks';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -32,7 +31,7 @@ export interface Site {
   /** Where visitors reach the app, the most usual first. */
   readonly origins: readonly URL[];
   /** Absent if no visitor reaches the app. */
-  readonly https?: HttpsOffer | undefined;
+  readonly https?: SiteHttps | undefined;
   /** The paths that the routers send to other apps. */
   readonly foreignPrefixes?: readonly string[];
 }

@@ -22,28 +22,40 @@ function upgradesRequests({ status, headers, policies = [] }: Answer): boolean {
   return isPage && all.split(/[;,]/).some((each) => each.trim().toLowerCase() === 'upgrade-insecure-requests');
 }
 
-const needsHttps = (subject: string, text: string): Finding[] => [{ kind: 'needsHttps', subject, text }];
+/** `uncertified`: HTTPS is on, but the address at which visitors reach the app has no certificate. */
+export type SiteHttps = HttpsOffer | 'uncertified';
+
+/** Why visitors can't have HTTPS, and what to do about it. */
+const LACKS = {
+  off: { kind: 'needsHttps', cause: 'which is off in this cluster', advice: 'Run Enable HTTPS' },
+  uncertified: {
+    kind: 'needsCertificate',
+    cause: 'but the app has no certificate yet',
+    advice: 'Wait for the certificate, which the cluster orders by itself',
+  },
+} as const;
 
 /** `page` is the answer at the end of the first page's redirects, and `all` has the probes too. */
-export function findHttpsNeed(offer: HttpsOffer, page: Answer, all: readonly Answer[]): Finding[] {
+export function findHttpsNeed(offer: SiteHttps, page: Answer, all: readonly Answer[]): Finding[] {
   if (offer === 'on') return [];
-  if (isSecure(page))
-    return offer === 'local'
-      ? []
-      : needsHttps('redirect', 'The app sends its visitors to HTTPS, which is off in this cluster. Run Enable HTTPS.');
-  // Browsers don't upgrade requests to localhost.
-  if (offer === 'off' && upgradesRequests(page))
-    return needsHttps(
-      'upgrade-insecure-requests',
-      'The first page tells browsers to load its scripts and styles and to send its forms over HTTPS, which is off in this cluster. Run Enable HTTPS, or remove upgrade-insecure-requests from its Content-Security-Policy, where Helmet puts it by default.',
-    );
   const overHttp = loginCookies(all.filter((answer) => !isSecure(answer)));
-  if (!all.some(setsSecureCookie) || !overHttp.every(hasSecureFlag)) return [];
-  const cause = "The app's cookie works only over HTTPS, so its logins and forms fail over HTTP.";
-  if (offer === 'off') return needsHttps('secure cookie', `${cause} Run Enable HTTPS.`);
-  // Most browsers accept a secure cookie from localhost, if the app sends it.
-  if (overHttp.length > 0) return [];
-  return needsHttps('secure cookie', `${cause} Open it with https:// on the same port. ${BROWSER_WILL_ASK}`);
+  const needsCookie = !isSecure(page) && all.some(setsSecureCookie) && overHttp.every(hasSecureFlag);
+  const cookieCause = "The app's cookie works only over HTTPS, so its logins and forms fail over HTTP.";
+  if (offer === 'local') {
+    // Browsers don't upgrade requests to localhost, and most accept a secure cookie from it, if the app sends it.
+    if (!needsCookie || overHttp.length > 0) return [];
+    const text = `${cookieCause} Open it with https:// on the same port. ${BROWSER_WILL_ASK}`;
+    return [{ kind: 'needsHttps', subject: 'secure cookie', text }];
+  }
+  const { kind, cause, advice } = LACKS[offer];
+  const warn = (subject: string, text: string): Finding[] => [{ kind, subject, text }];
+  if (isSecure(page)) return warn('redirect', `The app sends its visitors to HTTPS, ${cause}. ${advice}.`);
+  if (upgradesRequests(page))
+    return warn(
+      'upgrade-insecure-requests',
+      `The first page tells browsers to load its scripts and styles and to send its forms over HTTPS, ${cause}. ${advice}, or remove upgrade-insecure-requests from its Content-Security-Policy, where Helmet puts it by default.`,
+    );
+  return needsCookie ? warn('secure cookie', `${cookieCause} ${advice}.`) : [];
 }
 
 /** A page that sets a cookie may redirect to itself just once. */

@@ -16,6 +16,7 @@ const WARNING_LABELS = {
   missingFile: 'Missing script or style',
   localhost: 'Sends visitors to localhost',
   needsHttps: 'Needs HTTPS',
+  needsCertificate: 'Needs a certificate',
   redirectLoop: 'Endless redirect',
   unusedDatabase: 'Database never used',
 } as const;

@@ -22,6 +22,7 @@ function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) 
   if (at !== undefined) return { title: 'Show Log at That Moment', command: 'deis.app.searchLogs' };
   if (kind === 'needsHttps')
     return { title: isOnComputer(cluster) ? 'Show HTTPS Address' : 'Enable HTTPS…', command: 'deis.https.enable' };
+  if (kind === 'needsCertificate') return { title: 'Show Certificates', command: 'deis.https.showCertificates' };
   const hasDatabase = cluster.database?.databases.some((each) => each.app === app && each.state === 'attached');
   if (['sqlite', 'json'].includes(kind) && hasDatabase !== true)
     return { title: 'Add Database…', command: 'deis.database.add' };

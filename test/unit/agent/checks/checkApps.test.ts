@@ -11,6 +11,7 @@ import { readApp, updateApp } from '../../../../src/agent/cluster/appRecord';
 import { databaseRecordName } from '../../../../src/agent/cluster/databaseRecord';
 import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { asOwnSession, noteFirstConnections } from '../../../../src/agent/database/apps/firstConnection';
+import type { Routing } from '../../../../src/agent/router/routes';
 import { transport } from '../../../../src/agent/system/http';
 import { repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
 import { VERSION, type AgentEvent } from '../../../../src/protocol';
@@ -25,13 +26,18 @@ async function withShop(test: TestContext) {
   const seen = {
     data: [] as (WrittenData | { unchecked: string })[] | undefined,
     server: '',
+    headers: {},
     pageRequests: 0,
     takesMs: 0,
   };
+  const router: { served?: Routing } = {};
   const { send } = transport;
   const reply = (body: string) =>
     Promise.resolve(
-      Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200, headers: { server: seen.server } }),
+      Object.assign(Readable.from([Buffer.from(body)]), {
+        statusCode: 200,
+        headers: { server: seen.server, ...seen.headers },
+      }),
     );
   // FakeCluster restores the real one.
   transport.send = async (target, path, options) => {
@@ -48,7 +54,7 @@ async function withShop(test: TestContext) {
   };
   for (const node of cluster.nodes) node.report = { agentVersion: VERSION };
   await cluster.start((agent) => {
-    const checks = new AppChecks(Object.assign(agent, { router: {} }));
+    const checks = new AppChecks(Object.assign(agent, { router }));
     repeat('checks', 5 * SECOND, () => checks.run());
   });
   await cluster.release('shop');
@@ -60,7 +66,7 @@ async function withShop(test: TestContext) {
     cluster.run(() => dismissWarning({ app: 'shop', ...what, isDismissed }));
   const lookNow = async (app = 'shop') =>
     (await cluster.run((agent) => checkApp(agent, { app, moment: 'beforeDeploy' }))).map(({ subject }) => subject);
-  return { cluster, seen, runs, read, names, dismiss, lookNow };
+  return { cluster, seen, router, runs, read, names, dismiss, lookNow };
 }
 
 describe('The checks of running apps', () => {
@@ -70,6 +76,29 @@ describe('The checks of running apps', () => {
     const writes = cluster.writes.length;
     await cluster.pass(600);
     assert.deepEqual([seen.pageRequests, cluster.writes.length], [3, writes]);
+  });
+
+  it('An app that needs HTTPS is warned about until it has a certificate, unless a proxy may have one', async (test) => {
+    const { cluster, seen, router, read } = await withShop(test);
+    const serve = (hosts: string[], trustedProxies: string[] = []): void => {
+      const certificates = hosts.map((host) => ({ host, id: '', file: '', redirectFrom: 0, expiresAt: Infinity }));
+      router.served = { domain: 'example.com', routes: [], trustedProxies, tls: { thumbprint: '', certificates } };
+    };
+    const kindsAfter = async (seconds: number) => {
+      await cluster.pass(seconds);
+      return (await read()).map(({ kind }) => kind);
+    };
+    seen.headers = { 'set-cookie': ['id=1; HttpOnly; Secure'] };
+
+    // This cluster has no domain, so each app has only its local name.
+    serve(['blog.localhost']);
+    assert.deepEqual(await kindsAfter(30), ['needsCertificate']);
+    serve([], ['10.0.0.0/8']);
+    assert.deepEqual(await kindsAfter(15), []);
+    serve([]);
+    assert.deepEqual(await kindsAfter(300), ['needsCertificate']);
+    serve(['shop.localhost']);
+    assert.deepEqual(await kindsAfter(15), []);
   });
 
   it('Later data is found within minutes, stays while its node fails to answer, and ends with its cause', async (test) => {

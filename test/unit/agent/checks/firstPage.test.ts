@@ -172,6 +172,11 @@ describe('The need for HTTPS', () => {
           https,
         );
       }
+      const { findings } = await check(app, undefined, { https: 'uncertified' });
+      assert.deepEqual(
+        findings.map(({ kind, text }) => [kind, text.includes('Enable HTTPS')]),
+        warnedIf.includes('off') ? [['needsCertificate', false]] : [],
+      );
     });
 
   it('is an endless redirect if the app does not notice HTTPS', async () => {

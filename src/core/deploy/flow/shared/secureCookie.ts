@@ -11,7 +11,8 @@ import { refersToAddress } from '../../file/references';
 
 const READ_MS = 10_000;
 
-const isWarned = ({ findings = [] }: Deployed): boolean => findings.some(({ kind }) => kind === 'needsHttps');
+const isWarned = ({ findings = [] }: Deployed): boolean =>
+  findings.some(({ kind }) => kind === 'needsHttps' || kind === 'needsCertificate');
 
 /** Undefined unless the deploy sets its apps up. `cause` says why their logins may need HTTPS. */
 function describeSetUp({ declared }: Deployment) {

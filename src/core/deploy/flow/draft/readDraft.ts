@@ -154,7 +154,7 @@ export async function compareDraft(
   const { folders } = flow.parts.deps.deployTools;
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);
-  const maySave = !hasFile && (source.dockerfile === 'Dockerfile' || !names.includes('Dockerfile'));
+  const maySave = !hasFile && !names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);
   const common = {
     app,
     folder: source.folder,

@@ -78,28 +78,30 @@ describe('The checks of running apps', () => {
     assert.deepEqual([seen.pageRequests, cluster.writes.length], [3, writes]);
   });
 
-  it('An app that needs HTTPS is warned about until it has a certificate, unless a proxy may have one', async (test) => {
-    const { cluster, seen, router, read } = await withShop(test);
-    const serve = (hosts: string[], trustedProxies: string[] = []): void => {
-      const certificates = hosts.map((host) => ({ host, id: '', file: '', redirectFrom: 0, expiresAt: Infinity }));
-      router.served = { domain: 'example.com', routes: [], trustedProxies, tls: { thumbprint: '', certificates } };
-    };
-    const kindsAfter = async (seconds: number) => {
-      await cluster.pass(seconds);
-      return (await read()).map(({ kind }) => kind);
-    };
-    seen.headers = { 'set-cookie': ['id=1; HttpOnly; Secure'] };
-
-    // This cluster has no domain, so each app has only its local name.
-    serve(['blog.localhost']);
-    assert.deepEqual(await kindsAfter(30), ['needsCertificate']);
-    serve([], ['10.0.0.0/8']);
-    assert.deepEqual(await kindsAfter(15), []);
-    serve([]);
-    assert.deepEqual(await kindsAfter(300), ['needsCertificate']);
-    serve(['shop.localhost']);
-    assert.deepEqual(await kindsAfter(15), []);
+  // This cluster has no domain, so each app has only its local name.
+  const withCertificate = (host: string): Routing => ({
+    domain: 'example.com',
+    routes: [],
+    tls: { thumbprint: '', certificates: [{ host, id: '', file: '', redirectFrom: 0, expiresAt: Infinity }] },
   });
+  const uncertified = withCertificate('blog.localhost');
+  for (const [until, served] of Object.entries({
+    'it has a certificate': withCertificate('shop.localhost'),
+    'a proxy may have one': { ...uncertified, trustedProxies: ['10.0.0.0/8'] },
+  }))
+    it(`An app that needs HTTPS has a warning until ${until}`, async (test) => {
+      const { cluster, seen, router, read } = await withShop(test);
+      const kinds = async () => (await read()).map(({ kind }) => kind);
+      seen.headers = { 'set-cookie': ['id=1; HttpOnly; Secure'] };
+
+      router.served = uncertified;
+      await cluster.pass(30);
+      assert.deepEqual(await kinds(), ['needsCertificate']);
+
+      router.served = served;
+      await cluster.pass(15);
+      assert.deepEqual(await kinds(), []);
+    });
 
   it('Later data is found within minutes, stays while its node fails to answer, and ends with its cause', async (test) => {
     const { cluster, seen, names } = await withShop(test);

@@ -7,9 +7,12 @@ const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sq
 export const isGuardedFromTools = (name: string, value: string): boolean =>
   DATA_NAME.test(name) || DATA_VALUE.test(value);
 
-/** A number or a switch, such as the size of a pool, is no address, unless it is a port or the number of a Redis database. */
+/** Neither a secret nor an address, whatever its name says, as in `SKIP_AUTH=true` or `RESET_DB=on`. */
+export const isSwitch = (value: string): boolean => /^(?:true|false|yes|no|on|off|none|enabled?|disabled?)$/i.test(value);
+
+/** A number, such as the size of a pool, is no address, unless it is a port or the number of a Redis database. */
 export function leadsToData(name: string, value: string): boolean {
-  if (/^(?:\d*|true|false)$/i.test(value) && !/(?:PORT|DB|DATABASE)$/i.test(name)) return false;
+  if (isSwitch(value) || (/^\d*$/.test(value) && !/(?:PORT|DB|DATABASE)$/i.test(name))) return false;
   return (
     isGuardedFromTools(name, value) ||
     /(?:^|_)(?:RDS|SQL|SUPABASE)_|^DB(?:HOST|NAME)/i.test(name) ||

@@ -74,4 +74,15 @@ describe('When its line is removed', () => {
       const again = await apply(withEnv(PLAIN));
       assert.deepEqual([again['SKIP_LOGIN'], again['HOME_PAGE']?.endsWith('/home')], ['true', true]);
     });
+
+  it('a switch leaves too, although its name has a word of secrets or of data', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    const switches = { SKIP_AUTH: 'true', ALLOW_EMPTY_PASSWORD: 'yes', NO_AUTH: '1', AUTH: 'off', RESET_DB: 'True' };
+    const before = { ...cluster.running('shop-api')?.env };
+    for (const lines of [{ ...switches, CACHE_DB: '1' }, {}]) {
+      computer.write(fileOf(withEnv(lines)));
+      assert.equal(textOf(await computer.push('shop-api'), 'error'), '');
+    }
+    assert.deepEqual({ ...cluster.running('shop-api')?.env }, { ...before, CACHE_DB: '1' });
+  });
 });

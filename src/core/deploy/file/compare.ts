@@ -10,7 +10,7 @@ import {
   type Fields,
 } from '../../model/appFile';
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
-import { leadsToData } from '../../model/dataValues';
+import { isSwitch, leadsToData } from '../../model/dataValues';
 import { variableOf } from '../../model/databaseNames';
 import { REDIS_VARIABLE } from '../../model/redis';
 import type { NamedApp } from './appFile';
@@ -80,9 +80,12 @@ export interface FileSide {
   readonly isDraft?: boolean | undefined;
 }
 
+/** A digit may be a switch too. */
+const isSecret = (name: string, value: string): boolean => value.length > 1 && !isSwitch(value) && showsSecret([name, value]);
+
 /** Git has the text of such a value. A secret may have left the file only to be out of git, and data must stay within reach. */
 const isPlainValueOfFile = (app: LiveApp, name: string, value: string): boolean =>
-  !isOwnValue(app, name) && !showsSecret([name, value]) && !refersToStore(value) && !leadsToData(name, value);
+  !isOwnValue(app, name) && !isSecret(name, value) && !refersToStore(value) && !leadsToData(name, value);
 
 function judgeRemoved(sides: Sides, app: LiveApp, declared: Fields): Verdict | undefined {
   const { kind, name, live, recorded, isGenerated } = sides;

@@ -26,6 +26,8 @@ describe('The first button', () => {
     'migrations/mask_for_dev.sql': "UPDATE users SET email = id || '@example.test', password = 'x';",
     'migrations/add_fax.sql': 'ALTER TABLE users ADD COLUMN fax text;',
     'migrations/2fa.sql': 'ALTER TABLE users ADD COLUMN code text;',
+    'migrations/005_merge.sql':
+      "MERGE INTO users u USING (SELECT 1) s ON false WHEN NOT MATCHED THEN INSERT (name, password) VALUES ('a', 'a');",
     'migrations/004_admin.sql': "INSERT INTO users (name, password) VALUES ('admin', 'admin');",
     'blog/migrations/002_tidy.sql': 'ALTER TABLE users DROP COLUMN email;',
   };

@@ -73,6 +73,7 @@ describe('The lines that set values', () => {
       ['A=hunter2$B\nB=1', /no line above/],
       ['A=${Z:?hunter2}', /no line above/],
       ['A=hunter2 #5', /single quotes/],
+      ['A= #fill in hunter2', /single quotes/],
       ["A={'a': 'hunter2 # 5'}", /single quotes/],
       ['A=hunter2 B=2', /its own line/],
       ['A=“hunter2”', /typographic/],

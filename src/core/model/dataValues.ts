@@ -8,7 +8,8 @@ export const isGuardedFromTools = (name: string, value: string): boolean =>
   DATA_NAME.test(name) || DATA_VALUE.test(value);
 
 /** Neither a secret nor an address, whatever its name says, as in `SKIP_AUTH=true` or `RESET_DB=on`. */
-export const isSwitch = (value: string): boolean => /^(?:true|false|yes|no|on|off|none|enabled?|disabled?)$/i.test(value);
+export const isSwitch = (value: string): boolean =>
+  /^(?:true|false|yes|no|on|off|none|enabled?|disabled?)$/i.test(value);
 
 /** A number, such as the size of a pool, is no address, unless it is a port or the number of a Redis database. */
 export function leadsToData(name: string, value: string): boolean {

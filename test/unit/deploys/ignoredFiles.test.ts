@@ -38,6 +38,10 @@ describe('An .env file that git ignores', () => {
     for (const [steps, sent] of [
       ['COPY package.json ./.env* ./', ['.env', '.env.example', '.env.local']],
       ['ARG STAGE=production\nCOPY ["api/.env.${STAGE}", ".env"]', ['.env.example', 'api/.env.production']],
+      [
+        'FROM node\nCOPY --from=0 /app/api/.env.production /app/mail.env ./\nCOPY --from=0 /app /app',
+        ['.env.example', 'api/.env.production', 'mail.env'],
+      ],
       ['COPY * .* private ./', ['.env.example']],
     ] as const) {
       computer.write({ Dockerfile: dockerfileWith(steps) });
@@ -166,6 +170,18 @@ describe('A generated static site', () => {
     assert.match(await errorOf(computer.deployAsProgram('shop')), /admin\/\.htaccess protects/);
     assert.deepEqual([cluster.builds, readdirSync(computer.folder).includes('Dockerfile')], [0, false]);
   });
+
+  for (const [file, text] of Object.entries({
+    'admin/.htaccess': 'Order deny,allow\nDeny from all',
+    _headers: '/admin/*\n  Basic-Auth: ann:sesame',
+    'netlify.toml': '[[headers]]\nfor = "/*"\n[headers.values]\nBasic-Auth = "ann:sesame"',
+    'static.json': '{ "basic_auth": true }',
+  }))
+    it(`is refused if ${file} keeps visitors out`, async (t) => {
+      const { cluster, computer } = await open(t, { 'index.html': '', 'admin/index.html': '', [file]: text });
+      assert.match(await errorOf(computer.deployAsProgram('shop')), new RegExp(`${file} protects`));
+      assert.equal(cluster.builds, 0);
+    });
 
   it('is refused for a later password, also in a push, until those pages are left out', async (t) => {
     const usual = '<FilesMatch "\\.bak$">\nRequire all denied\n</FilesMatch>\n# Require valid-user';

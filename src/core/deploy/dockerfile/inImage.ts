@@ -55,6 +55,10 @@ function follow(stages: readonly Stage[], file: string, makes?: Makes): Files {
   return done.get(stages.at(-1)) ?? { workDir: UNKNOWN, places: [] };
 }
 
+/** The absolute paths at which a stage has a file of the folder. */
+export const placesIn = (stages: readonly Stage[], stage: Stage, file: string): readonly string[] =>
+  follow(stages.slice(0, stages.indexOf(stage) + 1), file).places;
+
 /** The stages that this one starts or copies from. */
 function inputsOf({ parent, instructions }: Stage, stages: readonly Stage[]): Stage[] {
   const names = instructions.flatMap((step) => flagValue(step, 'from') ?? []);
@@ -101,8 +105,7 @@ export function openImage(dockerfile: string, inContext = '') {
     copies: (file: string): boolean =>
       stages.some((_, index) => follow(stages.slice(0, index + 1), sent(file)).places.length > 0),
     /** Whether the last stage gets the file, or a stage that it starts or copies from. */
-    isBuiltFrom: (file: string): boolean =>
-      [...needed].some((stage) => follow(stages.slice(0, stages.indexOf(stage) + 1), sent(file)).places.length > 0),
+    isBuiltFrom: (file: string): boolean => [...needed].some((stage) => placesIn(stages, stage, sent(file)).length > 0),
     isKnown: (place: string): boolean => !place.startsWith(UNKNOWN),
   };
 }

@@ -31,7 +31,10 @@ const DOUBTS: readonly (readonly [holds: (line: EnvLine) => boolean, text: strin
     'has a colon in its name. For .NET, write two underscores in its place, as in Mail__Host.',
   ],
   [
-    (line) => /^\s+#+[^\s#]/.test(line.comment) || /^#\S+\s/.test(withoutQuotes(line)) || (line.comment !== '' && /^[[{].*[^\]}]$/.test(line.written)),
+    (line) =>
+      /^\s+#+[^\s#]/.test(line.comment) ||
+      /^#\S+\s/.test(withoutQuotes(line)) ||
+      (line.comment !== '' && /^[[{].*[^\]}]$/.test(line.written)),
     'has a # that may begin a comment or belong to the value. Put the value in single quotes.',
   ],
   [

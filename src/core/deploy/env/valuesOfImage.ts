@@ -5,7 +5,6 @@ import { invalidInput } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { Deploy, EnvFileOffer } from '../../ports/apps';
 import { openImage } from '../dockerfile/inImage';
-import { escapeReferences } from '../file/references';
 import { ENV_FILES } from '../source/publicValues';
 import { readConfigFile, type ConfigLine, type ValueRules } from './configLines';
 import { isDebugSwitch, pointsToThisComputer } from './ownRules';
@@ -55,9 +54,8 @@ async function readOffer(
       if (isDebugSwitch(name, line.value) || pointsToThisComputer(name, line.value)) unfit.add(name);
       else if (line.problem !== undefined) problems.push(`${file} can't be stored. ${line.problem}`);
       else {
-        const value = escapeReferences(line.value);
-        replaces ||= (values[name] ?? value) !== value;
-        values[name] = value;
+        replaces ||= (values[name] ?? line.value) !== line.value;
+        values[name] = line.value;
       }
     }
     // Only the user knows which file the app loads, so she chooses where two of them disagree.

@@ -81,7 +81,8 @@ export interface FileSide {
 }
 
 /** A digit may be a switch too. */
-const isSecret = (name: string, value: string): boolean => value.length > 1 && !isSwitch(value) && showsSecret([name, value]);
+const isSecret = (name: string, value: string): boolean =>
+  value.length > 1 && !isSwitch(value) && showsSecret([name, value]);
 
 /** Git has the text of such a value. A secret may have left the file only to be out of git, and data must stay within reach. */
 const isPlainValueOfFile = (app: LiveApp, name: string, value: string): boolean =>

@@ -5,8 +5,9 @@ import { joinNames } from '../../model/format';
 import { parseEnvFile } from '../../parse/envFile';
 import type { DeployTools, PackedFolder } from '../../ports/programs';
 import { findUses, namesOf } from '../dockerfile/buildValues';
-import type { Instruction } from '../dockerfile/parse';
-import { readStages } from '../dockerfile/stages';
+import { placesIn } from '../dockerfile/inImage';
+import { flagValue, type Instruction } from '../dockerfile/parse';
+import { findStage, readStages, type Stage } from '../dockerfile/stages';
 import { isEnvFile } from '../env/envFileNames';
 import { sourcesOf } from '../source/buildContext';
 import { BUILT_FILES, NEEDED } from '../guess/templates/ignoreList';
@@ -24,11 +25,11 @@ export interface WithoutIgnored {
 const withParents = (name: string): string[] =>
   name.split('/').map((_, end, parts) => parts.slice(0, end + 1).join('/'));
 
-/** The paths that the COPY instructions name. Among wildcards and variables, only those count that spell .env, as `.env*` does. */
-const listCopied = (instructions: readonly Instruction[]): string[] =>
-  readStages(instructions)
-    .flatMap((stage) => stage.instructions.flatMap((step) => sourcesOf(step, (word) => stage.expand(word))))
-    .filter((source) => !/[*?$]/.test(source) || /\.en[v[][^/]*$/.test(source));
+/** The paths that an instruction names. Among wildcards and variables, only those count that spell .env, as `.env*` does. */
+const listCopied = (stage: Stage, step: Instruction): string[] =>
+  sourcesOf(step, (word) => stage.expand(word)).filter(
+    (source) => !/[*?$]/.test(source) || /\.en[v[][^/]*$/.test(source),
+  );
 
 function matching(paths: readonly string[]): (name: string) => boolean {
   const patterns = paths
@@ -38,18 +39,38 @@ function matching(paths: readonly string[]): (name: string) => boolean {
   return (name) => patterns.some((pattern) => pattern.test(name));
 }
 
+/** Whether a stage takes the file from another by its name, as `COPY --from=build /app/.env .` does. */
+const isHandedOn = (stages: readonly Stage[], file: string): boolean =>
+  stages.some((stage) =>
+    stage.instructions.some((step) => {
+      const name = flagValue(step, 'from');
+      const from = name === undefined ? undefined : findStage(stages, name);
+      if (from === undefined) return false;
+      const isNamed = matching(listCopied(stage, { ...step, flags: [] }));
+      return placesIn(stages, from, file).some((place) => isNamed(place.slice(1)));
+    }),
+  );
+
+interface Build {
+  readonly packed: PackedFolder;
+  readonly instructions: readonly Instruction[];
+  /** False: the platform passes no public values to an ARG. */
+  readonly getsArguments?: boolean;
+}
+
 /**
  * A build that has no ARG for the public values of a file reads them from the file itself. So it gets a file with only their lines, and
  * with those that they refer to. Undefined: it needs none.
  */
-function publicLinesOf(text: string, instructions: readonly Instruction[]): string | undefined {
+function publicLinesOf(text: string, { instructions, getsArguments = true }: Build): string | undefined {
   const parsed = parseEnvFile(text, { skipsBareNames: true });
   if ('problem' in parsed || !instructions.some(({ name }) => name === 'RUN')) return undefined;
   const kept = new Set([...parsed.values.keys()].filter(isPublicName));
   for (const name of kept)
     for (const [, other = ''] of (parsed.values.get(name) ?? '').matchAll(/\$\{?(\w+)/g))
       if (parsed.values.has(other)) kept.add(other);
-  if (namesOf(findUses(instructions, [...kept].filter(isPublicName))).length === kept.size) return undefined;
+  const passed = getsArguments ? namesOf(findUses(instructions, [...kept].filter(isPublicName))) : [];
+  if (passed.length === kept.size) return undefined;
   return parsed.lines.flatMap(({ name, written }) => (kept.has(name) ? `${name}=${written}\n` : [])).join('');
 }
 
@@ -62,15 +83,19 @@ async function listTracked({ folders, git }: DeployTools, folder: string, signal
 export async function withoutIgnoredFiles(
   tools: DeployTools,
   folder: string,
-  { packed, instructions }: { readonly packed: PackedFolder; readonly instructions: readonly Instruction[] },
+  build: Build,
   signal: AbortSignal,
 ): Promise<WithoutIgnored> {
   const { folders } = tools;
+  const { packed, instructions } = build;
   const site = findGeneratedSite(instructions);
-  const copied = listCopied(instructions);
+  const stages = readStages(instructions);
+  const copied = stages.flatMap((stage) => stage.instructions.flatMap((step) => listCopied(stage, step)));
   const isCopied = matching(copied);
   const isNamed = matching([...copied, ...packed.broughtBack]);
-  const candidates = packed.names.filter((name) => isEnvFile(name) && !packed.isFolder(name) && !isCopied(name));
+  const candidates = packed.names.filter(
+    (name) => isEnvFile(name) && !packed.isFolder(name) && !isCopied(name) && !isHandedOn(stages, name),
+  );
   if (site === undefined && candidates.length === 0) return { packed, envFiles: [], notes: [] };
 
   // A name at the top tells whether git ignores a file wherever it is, or only with the folder of a build.
@@ -98,7 +123,7 @@ export async function withoutIgnoredFiles(
 
   const contents = new Map<string, string | undefined>(unpublished.map((name) => [name, undefined]));
   for (const file of envFiles)
-    contents.set(file, publicLinesOf((await folders.readText(folder, file).catch(() => '')) ?? '', instructions));
+    contents.set(file, publicLinesOf((await folders.readText(folder, file).catch(() => '')) ?? '', build));
   const others = unpublished.filter((name) => !envFiles.includes(name) && !contents.has(path.posix.dirname(name)));
   return {
     packed: contents.size === 0 ? packed : await packed.replacing(contents),

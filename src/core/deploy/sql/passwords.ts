@@ -2,7 +2,8 @@
 import { PASSWORD, WRITTEN_PASSWORD, type SqlFile } from './sqlFile';
 import { listStatements, routineOf, type Statement } from './statements';
 
-const FILLING = /\b(?:insert into|merge into|copy) (?:[^ (.]+\.)?([^ (]+)(?: [^;]{1,2000}? then insert(?! into)| as \w+)? ?(?:\((?!select )([^()]*)\))?([^;]*)/g;
+const FILLING =
+  /\b(?:insert into|merge into|copy) (?:[^ (.]+\.)?([^ (]+)(?: [^;]{1,2000}? then insert(?! into)| as \w+)? ?(?:\((?!select )([^()]*)\))?([^;]*)/g;
 const SETTING = /\bupdate [^;]{0,200}?\bset ((?:(?! where )[^;])*)/g;
 const ASSIGNMENT = /(\([^()]*\)|(?<![^ ,])[^ ,=]+) ?= ?((?:\([^()]*\)|[^,])*)/g;
 const MAY_WRITE = /insert|copy|update|merge|select|call|perform/i;

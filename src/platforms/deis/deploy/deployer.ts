@@ -17,6 +17,7 @@ import { chooseBuildNode } from './buildNode';
 import { folderRecipe, hasBuildah, imageRecipe, type Recipe } from './chooseBuilder';
 import { NoBuildah } from './installBuildah';
 import { checkImage } from './oldDocker';
+import { packSource } from './packSource';
 import { hasBuilder, pushFolder } from './pushFolder';
 import { releaseImage, type Release } from './release';
 import { releasePush } from './releasePush';
@@ -95,7 +96,7 @@ async function releaseFrom(run: Run, wanted: Wanted): Promise<void> {
     throw invalidInput(`${source.folder} has no Dockerfile.`);
   }
   context.report('Reading the folder', 0.05);
-  const pack = (): Promise<PackedFolder> => folders.pack(source.folder, run.signal);
+  const pack = (): Promise<PackedFolder> => packSource(run, wanted, { folder: source.folder, dockerfile });
   await buildAndRelease(run, wanted, await folderRecipe(run, { dockerfile, port: source.port, pack }));
 }
 

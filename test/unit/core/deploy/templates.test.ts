@@ -85,6 +85,14 @@ describe('A Dockerfile for a folder without one', () => {
     assert.deepEqual([files?.dockerignore, files?.letIn], [undefined, ['.env.local', 'api/.env']]);
   });
 
+  it('what git ignores is named only if a deploy would send it', async () => {
+    const own = { '.env.local': '', 'api/.env': '', 'key.pem': '', '.dockerignore': 'tmp' };
+    const letIn = async (app: Record<string, string>) =>
+      (await draft({ ...app, ...own, '.gitignore': '.env\n*.pem' }))[0]?.letIn;
+    assert.deepEqual(await letIn(START), ['.env.local', 'key.pem']);
+    assert.deepEqual(await letIn({ 'index.html': '' }), ['.env.local']);
+  });
+
   it("a package's range reaches a release if it allows that one or a later one", () => {
     for (const range of [
       '',

@@ -78,7 +78,7 @@ const listUnwanted = ({ paths }: Outline): string[] =>
 
 /** The root is sent, with an ignore file that only this member's Dockerfile uses. */
 async function readUploadOfRoot(folders: FolderReader, outline: Outline, { root, own }: MemberFacts): Promise<Upload> {
-  const git = await folders.translateGitignore(root);
+  const git = await folders.translateGitignore(root, { named: ['.env'] });
   const unwanted = new Set(['.env', ...listUnwanted(outline).map((name) => `${own.folder}/${name}`), ...git.names]);
   const letIn = outline.names.has(MEMBER_IGNORE_FILE)
     ? await folders.withDockerfile(`${own.folder}/Dockerfile`).selectSent(root, [...unwanted])
@@ -94,7 +94,7 @@ export async function readFolder(folders: FolderReader, folder: string): Promise
   // A folder without any project's files may be a home folder, which is too large to walk.
   const hasProject = (outline.node ?? outline.python ?? outline.go ?? outline.sites[0]) !== undefined;
   if (!hasProject) return { ...outline, code, git: { lines: [], names: [] }, letIn: undefined };
-  const git = await folders.translateGitignore(folder);
+  const git = await folders.translateGitignore(folder, { named: ['.env'] });
   const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
   const unwanted = new Set([...listUnwanted(outline), ...git.names]);
   const own = { ...outline, code, git, letIn: hasList ? await folders.selectSent(folder, [...unwanted]) : undefined };

@@ -1,5 +1,7 @@
 /** Writes the files that a folder without a Dockerfile lacks, or says why it can't. */
 import { joinNames } from '../../../model/format';
+import { isEnvFile } from '../../env/envFileNames';
+import { isInIgnored } from '../../sql/sqlFile';
 import { MAX_FOLDERS, MEMBER_IGNORE_FILE, type Folder, type Subfolder } from '../facts/folder';
 import { chooseRecipes, findAppsAmong, isBuiltWithNode, isRecipe, isStatic, type Recipe } from '../recipe/recipes';
 import type { Draft } from './draft';
@@ -62,6 +64,9 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
       const { git, letIn } = member ?? folder;
       const draft = write(recipe, letIn);
       const dockerignore = member ? ignoreListOfMember(draft, git, member) : ignoreList(draft, git);
+      // Each deploy leaves these out, whatever .dockerignore says.
+      const staysHere = (name: string): boolean =>
+        (isStatic(recipe) || isEnvFile(name)) && isInIgnored(name, git.names);
       return {
         file: 'Dockerfile',
         kind: draft.kind,
@@ -71,7 +76,7 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
         dockerfile: `${draft.dockerfile}\n`,
         fallbacks: draft.fallbacks.map((fallback) => ({ ...fallback, dockerfile: `${fallback.dockerfile}\n` })),
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),
-        letIn: letIn?.filter((name) => !isNeeded(name, draft)) ?? [],
+        letIn: letIn?.filter((name) => !isNeeded(name, draft) && !staysHere(name)) ?? [],
         ignoreFile: member ? MEMBER_IGNORE_FILE : '.dockerignore',
         ...(letIn === undefined && { dockerignore }),
       };

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { buffer } from 'node:stream/consumers';
 import { after, before, beforeEach, describe, it } from 'node:test';
+import { folderReader } from '../../../../../src/adapters/folder/folderReader';
+import { packSource } from '../../../../../src/platforms/deis/deploy/packSource';
+import { folderOf } from '../../../core/deploy/plans';
 import type { Controller } from '../../../../../src/platforms/deis/clients/controllerApi';
 import { createDeployOperations, type Deployed } from '../../../../../src/core/deploy/deployOperations';
-import type { DeploySource } from '../../../../../src/core/ports/apps';
+import type { Deploy, DeploySource, EnvFileOffer } from '../../../../../src/core/ports/apps';
 import { preparePushKey } from '../../../../../src/platforms/deis/deploy/pushKey';
 import { cancelledByDestroy, ClusterError, isCancelledByDestroy } from '../../../../../src/core/model/errors';
 import type { OperatorParts } from '../../../../../src/core/operations/operatorParts';
@@ -50,7 +54,11 @@ describe('A deploy', () => {
   let push: (signal: AbortSignal, write: (text: string) => void) => Promise<number>;
   let changes: string[] = [];
   const deployTools = {
-    folders: { withDockerfile: () => ({ readText: () => Promise.resolve('FROM nginx\nRUN make\n') }) },
+    folders: {
+      list: () => Promise.resolve([]),
+      readText: () => Promise.resolve(undefined),
+      withDockerfile: () => ({ readText: () => Promise.resolve('FROM nginx\nRUN make\n') }),
+    },
     git: {
       read: () => Promise.resolve({ hasCommits: true, changes }),
       push: (_push: unknown, signal: AbortSignal, write: (text: string) => void) => push(signal, write),
@@ -61,13 +69,17 @@ describe('A deploy', () => {
   let onReport: (message: string) => void;
   beforeEach(() => (onReport = () => undefined));
 
-  function deploy(stop = new AbortController(), source: DeploySource = image): Promise<Deployed> {
+  function deploy(
+    stop = new AbortController(),
+    source: DeploySource = image,
+    tools: object = deployTools,
+  ): Promise<Deployed> {
     // Only the parts that a deploy uses.
     const parts = {
-      deps: { observer: { refresh: () => Promise.resolve() }, deployTools },
+      deps: { observer: { refresh: () => Promise.resolve() }, deployTools: tools },
       runner: { open: (_id: string, signal: AbortSignal) => Promise.resolve({ ...run, signal }) },
       operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
-      snapshotOf: (id: string) => ({ id, provider: 'practice' }),
+      snapshotOf: (id: string) => ({ id, provider: 'practice', software: { title: 'Deis V1' } }),
       changed: () => undefined,
     } as unknown as OperatorParts;
     return createDeployOperations(parts, {} as never).deploy(run.clusterId, 'shop', source, {
@@ -76,6 +88,35 @@ describe('A deploy', () => {
       write: () => undefined,
     });
   }
+
+  describe('of a folder with an .env file that git ignores', () => {
+    const files = {
+      Dockerfile: 'FROM node\nARG VITE_TITLE\nCOPY . .\nRUN make\nCMD serve\n',
+      '.gitignore': '.env',
+      '.env': 'PAY_KEY=live\nVITE_TITLE=Shop\n',
+    };
+    const tools = { folders: folderReader, git: { listTracked: () => Promise.resolve([]) } };
+
+    it('stops a program if the running app would lose its values', async (t) => {
+      controller.add('shop', 1);
+      const source = { kind: 'docker', folder: await folderOf(t, files) } as const;
+
+      await assert.rejects(deploy(undefined, source, tools), /would lose these values: PAY_KEY.*"dropEnvFile": true/);
+    });
+
+    it('sends only the public lines, and stores the values if the user wants that', async (t) => {
+      const shop = controller.add('shop', 1);
+      const context = { write: () => undefined, askAboutEnvFiles: ({ choices }: EnvFileOffer) => choices[0]?.values };
+      const request = { ...tools, app: 'shop', context } as unknown as Deploy;
+      const build = { folder: await folderOf(t, files), dockerfile: files.Dockerfile };
+
+      const packed = await packSource({ ...run, signal: t.signal }, request, build);
+
+      const sent = (await buffer(packed.open())).toString();
+      assert.deepEqual([sent.includes('VITE_TITLE=Shop'), sent.includes('PAY_KEY')], [true, false]);
+      assert.deepEqual(shop.config, { PAY_KEY: 'live', VITE_TITLE: 'Shop' });
+    });
+  });
 
   it('An app that was pushed with git before keeps its number of processes', async () => {
     const shop = controller.add('shop', 3);

@@ -6,10 +6,11 @@ import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files } from './com
 import { CODE, Dockerfile, fileOf, open } from './declaredSite';
 
 const NAMED = { ...CODE, ...fileOf({ internalName: 'api' }) };
-const COMPOSE = {
+const composeWith = (ofWeb = ''): Files => ({
   ...CODE,
-  'compose.yaml': 'services:\n  web: { build: client, ports: [80] }\n  api: { build: server, expose: [80] }',
-};
+  'compose.yaml': `services:\n  web: { build: client, ports: [80], ${ofWeb} }\n  api: { build: server, expose: [80] }`,
+});
+const COMPOSE = { ...composeWith(), 'client/index.js': "fetch('http://api:80/orders');" };
 const REFUSAL = /has the internal name \w+.*would reach shop.*internalUrl/;
 const lone = (site: object): Files => ({ Dockerfile, 'deis.jsonc': JSON.stringify({ apps: { site } }) });
 
@@ -44,11 +45,16 @@ describe('A second copy of a site with an internal name', () => {
       kind === 'dialog' ? choices[0] : undefined,
     );
 
-    assert.match(textOf(shown, 'dialog', 'document'), /has the internal name web/);
+    assert.match(textOf(shown, 'dialog', 'document'), /has the internal name api/);
     assert.deepEqual(
       [cluster.running('staging'), await clone.core.deploys.hasAppFile(clone.folder)],
       [undefined, true],
     );
+  });
+
+  it('is refused if a server depends on that service, and no value leads there', LEFT_TO_CI, async (t) => {
+    const { computer } = await deployed(t, composeWith('depends_on: [api]'));
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
   });
 
   it('is refused by a push if its worker could call that name', LEFT_TO_CI, async (t) => {
@@ -74,5 +80,27 @@ describe('A second copy of a site with an internal name', () => {
 
     for (const shown of [await computer.deployAsProgram('staging'), await computer.push('staging-api')])
       assert.match(textOf(shown, 'output'), /shop-api has the internal name api/);
+  });
+});
+
+describe('Another Compose project with the same names of services', () => {
+  it('goes live if its pages only depend on their API', LEFT_TO_CI, async (t) => {
+    const { cluster } = await deployed(t, COMPOSE);
+    const pages = { 'client/package.json': '{ "dependencies": { "next": "15" } }' };
+    const blog = new Computer(t, cluster, { ...composeWith('depends_on: [api]'), ...pages });
+    assert.equal(textOf(await blog.deployAsProgram('blog'), 'error'), '');
+  });
+
+  it('goes live without those names if nothing calls them', async (t) => {
+    const { cluster, settings } = await deployed(t, COMPOSE);
+    const blog = composeWith("depends_on: [api], environment: { API_URL: 'http://api:80' }");
+
+    assert.equal(textOf(await new Computer(t, cluster, blog).deployAsProgram('blog'), 'error'), '');
+
+    assert.match(cluster.running('blog')?.env['API_URL'] ?? '', /^http:\/\/blog-api\.internal/);
+    assert.deepEqual(
+      ['shop', 'shop-api', 'blog', 'blog-api'].map((app) => settings(app).internalName),
+      ['web', 'api', null, 'blog-api'],
+    );
   });
 });

@@ -87,8 +87,7 @@ describe('A Dockerfile for a folder without one', () => {
 
   it('what git ignores is named only if a deploy would send it', async () => {
     const own = { '.env.local': '', 'api/.env': '', 'key.pem': '', '.dockerignore': 'tmp' };
-    const letIn = async (app: Record<string, string>) =>
-      (await draft({ ...app, ...own, '.gitignore': '.env\n*.pem' }))[0]?.letIn;
+    const letIn = async (app: typeof START) => (await draft({ ...app, ...own, '.gitignore': '.env\n*.pem' }))[0]?.letIn;
     assert.deepEqual(await letIn(START), ['.env.local', 'key.pem']);
     assert.deepEqual(await letIn({ 'index.html': '' }), ['.env.local']);
   });

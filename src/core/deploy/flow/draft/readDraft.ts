@@ -6,7 +6,7 @@ import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
 import { isReadWith } from '../../env/ownRules';
 import { withProblems, type OwnChoice, type OwnValue } from '../../file/ownValues';
 import { refersToStore } from '../../file/references';
-import { withoutLine } from '../../file/appFile';
+import { appNameOf, withoutLine } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
 import type { FileProposal } from '../../file/proposal';
 import { draftFolder, type Choices, type FolderDraft } from '../../guess/plan/draftFolder';
@@ -139,6 +139,16 @@ function refuseOpenChoice({ options }: FolderDraft) {
   return [{ text, source: '' }];
 }
 
+/** The internal names that the apps of other sites have, if the draft has one of them. */
+async function findTakenNames({ display, apps }: Flow, { cluster }: FolderRequest, site: string, draft: FolderDraft) {
+  const wanted = draft.apps.flatMap(({ set }) => set.internalName ?? []);
+  if (cluster === undefined || wanted.length === 0) return undefined;
+  const own = [site, ...draft.apps.map(({ key }) => appNameOf(site, key))];
+  const all = await display.step(`Reading the apps of ${cluster.name}`, ({ signal }) => apps.list(cluster.id, signal));
+  const taken = new Set(all.flatMap(({ id, internalName }) => (own.includes(id) ? [] : (internalName ?? []))));
+  return wanted.some((name) => taken.has(name)) ? taken : undefined;
+}
+
 export async function compareDraft(
   flow: Flow,
   request: FolderRequest,
@@ -146,6 +156,9 @@ export async function compareDraft(
   drafted: Drafted,
 ): Promise<ComparedDraft> {
   const { source, choices, draft } = drafted;
+  const takenNames = choices.takenNames === undefined ? await findTakenNames(flow, request, app, draft) : undefined;
+  if (takenNames !== undefined)
+    return await compareDraft(flow, request, app, await readDraft(flow, source, { ...choices, takenNames }));
   const refusals = [...refuseOpenChoice(draft), ...draft.refusals];
   const warnings = [
     ...draft.warnings,

@@ -47,9 +47,6 @@ export function interactivePushOf(command: string): string | undefined {
   return inFolder + (drizzle === undefined ? 'npm run db:push' : `npx drizzle-kit push${file} --strict --verbose`);
 }
 
-export const PUSH_NOTE =
-  'It runs only while the database is empty. When the schema changes later, the deploy offers to apply it';
-
 /** For a change that releases an image which has run before. */
 export interface ReleaseOptions {
   readonly skipReleaseCommand?: boolean | undefined;

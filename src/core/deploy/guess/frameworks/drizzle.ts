@@ -1,7 +1,7 @@
 import { findPackage } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import type { Framework } from './framework';
-import { DRIZZLE_PUSH, PUSH_NOTE } from '../../../model/releaseCommands';
+import { DRIZZLE_PUSH } from '../../../model/releaseCommands';
 
 /** With `strict`, `push` asks before any change. The container of a release command is thrown away, so its configuration can be changed. */
 const push = (config: string, isStrict: boolean): string =>
@@ -34,7 +34,6 @@ export const drizzle: Framework = {
     const hasMigrations = files.some((file) => file.startsWith(`${root}${out}/`) && file.endsWith('.sql'));
     return {
       command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
-      note: !hasMigrations && PUSH_NOTE,
       files: [config, hasMigrations ? out : inRoot('schema', config)],
       root,
       tool: { npm: 'drizzle-kit' },

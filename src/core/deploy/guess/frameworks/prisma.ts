@@ -1,6 +1,5 @@
 import { findText, type Code, doubtVersion, findPackage } from '../facts/code';
 import type { Found, Framework } from './framework';
-import { PUSH_NOTE } from '../../../model/releaseCommands';
 
 const SCHEMA = /\.prisma$/;
 const PROVIDER = /provider\s*=\s*"(postgres(?:ql)?|sqlite|mysql|mongodb|sqlserver)"/;
@@ -51,7 +50,7 @@ export const prisma: Framework = {
     if (doubt !== undefined) return { ...common, command: 'npx prisma db migrate', doubt };
     return migrations.length > 0
       ? { ...common, command: `npx prisma migrate deploy${option}` }
-      : { ...common, command: `npx prisma db push${option}`, note: PUSH_NOTE };
+      : { ...common, command: `npx prisma db push${option}` };
   },
   build(code) {
     const { root, option } = locate(code);

@@ -146,6 +146,11 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await powerOff('deis-3', 'Power Off Anyway…');
     await rowSays(ui.CLUSTER, '2 of 5 up · 3 needed');
     assert.equal(await ask(address), 200, 'the processes on the last two nodes keep running');
+    await command(page, 'Deis App: Open App in Browser');
+    // VS Code asks before it opens a link.
+    const [tab, asked] = await Promise.all([page.context().waitForEvent('page'), press(page, /^Open$/)]);
+    assert.ok(asked.includes(new URL(address).host), asked);
+    await tab.close();
     await guideHasTicked(page, 'thirdOff');
     await saveQuorum(page, 'thirdOff');
   });

@@ -13,7 +13,7 @@ import type { Operator } from './core/operator';
 import { createObserver } from './core/watch/observer';
 import { createDeisPlatform } from './platforms/deis/platform';
 import { swarmPlatform } from './platforms/swarm/platform';
-import { platformNameOf } from './core/model/cluster';
+import { platformNameOf } from './core/model/cluster/cluster';
 import { partOf } from './core/ports/cloud';
 import { NODE_IMAGE } from './platforms/swarm/setup/nodeImage';
 import { listenOnLoopback } from './adapters/net/listenOnLoopback';

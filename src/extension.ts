@@ -15,7 +15,7 @@ import { registerTools } from './ui/tools/register';
 import { registerContextKeys } from './ui/window/contextKeys';
 import { openGuideOnce } from './ui/window/openGuideOnce';
 import { ClusterStatusBar } from './ui/window/statusBar';
-import { toPublicResult, toPublicSnapshot, type PublicSnapshot } from './core/model/publicSnapshot';
+import { toPublicResult, toPublicSnapshot, type PublicSnapshot } from './core/model/cluster/publicSnapshot';
 
 /** The API that `activate()` returns to other extensions: everything the tree shows, as plain JSON. */
 export interface Api {

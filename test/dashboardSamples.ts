@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measure, routersOf } from '../src/core/dashboard/measure';
 import type { Sample } from '../src/core/dashboard/sample';
-import type { ClusterSnapshot } from '../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../src/core/model/cluster/snapshot';
 import type { Provider } from '../src/core/ports/provider';
 import { describeHistory } from '../src/ui/dashboard/data';
 

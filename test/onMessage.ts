@@ -1,4 +1,4 @@
-import { describeProgress, type OperationContext } from '../src/core/model/requests';
+import { describeProgress, type OperationContext } from '../src/core/model/cluster/requests';
 
 /** A `report` that passes on the progress as the user reads it. */
 export const onMessage =

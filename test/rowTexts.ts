@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../src/core/model/cluster/snapshot';
 import type { Operator } from '../src/core/operator';
 import type { Row } from '../src/ui/rows/row';
 import { clusterRow } from '../src/ui/tree/clusterRow';

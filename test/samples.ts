@@ -1,6 +1,6 @@
 import type { EngineSettings } from '../src/core/ports/engine';
-import type { ClusterSpec } from '../src/core/model/cluster';
-import type { ClusterSnapshot } from '../src/core/model/snapshot';
+import type { ClusterSpec } from '../src/core/model/cluster/cluster';
+import type { ClusterSnapshot } from '../src/core/model/cluster/snapshot';
 
 /** The guide's own cluster, as the questions of a setup have it preselected. */
 export const SPEC: ClusterSpec = {

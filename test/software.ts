@@ -1,7 +1,7 @@
 import { describeSoftware } from '../src/core/watch/describe';
 import { createDeisPlatform } from '../src/platforms/deis/platform';
 import { findProcesses } from '../src/platforms/deis/model/processUnits';
-import type { ObservedUnit } from '../src/core/model/snapshot';
+import type { ObservedUnit } from '../src/core/model/cluster/snapshot';
 
 /** `software` of a snapshot that a test writes by hand. */
 export const DEIS = describeSoftware(createDeisPlatform());

@@ -11,7 +11,7 @@ import type { DrillOperations } from './drill/drillOperations';
 import type { GitOperations } from './git/gitOperations';
 import type { HistoryOperations } from './dashboard/historyOperations';
 import type { LessonOperations } from './lesson/lessonOperations';
-import type { ClusterSnapshot } from './model/snapshot';
+import type { ClusterSnapshot } from './model/cluster/snapshot';
 import type { MemberOperations } from './nodes/memberOperations';
 import type { PlatformConfigOperations } from './admin/platformConfig';
 import type { QuorumOperations } from './quorum/quorumOperations';

@@ -1,6 +1,6 @@
 /** The part of the protocol that lets several computers manage one cluster. `core/ports/access.ts` describes the fields. */
 import * as v from 'valibot';
-import { accessKeySchema, computerNameProblem } from '../core/model/access';
+import { accessKeySchema, computerNameProblem } from '../core/model/cluster/access';
 import type { Calls } from './declaration';
 import { Nothing, validatedText, text, integer } from './schemas';
 

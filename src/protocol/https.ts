@@ -41,7 +41,7 @@ const Email = v.pipe(
   ),
 );
 
-/** `Certificate` in core/model/https.ts explains the fields. */
+/** `Certificate` in core/model/apps/https.ts explains the fields. */
 export const Certificate = v.object({
   domain: v.string(),
   state: v.picklist(['off', 'impossible', 'ordering', 'issued', 'unresolved', 'failed', 'givenUp']),

@@ -1,6 +1,6 @@
 /** What a node reports about itself. */
 import * as v from 'valibot';
-import { BackupStatus } from '../core/model/backupShapes';
+import { BackupStatus } from '../core/model/data/backupShapes';
 import { AppDatabases } from './database/apps';
 import { DatabaseStatus } from './database/server';
 import { RedisStatus } from './redis';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { PowerOffForecast } from '../core/model/requests';
+import type { PowerOffForecast } from '../core/model/cluster/requests';
 import { breakLinks } from './breakLinks';
 import { confirm } from './dialogs';
 

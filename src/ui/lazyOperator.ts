@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../core/model/snapshot';
+import type { ClusterSnapshot } from '../core/model/cluster/snapshot';
 import type { Operator } from '../core/operator';
-import type { SimulatedFailure, UnknownCluster } from '../core/model/requests';
+import type { SimulatedFailure, UnknownCluster } from '../core/model/cluster/requests';
 
 /**
  * Loads the operator on first use: ssh2, the API client and the schemas would exceed the limit for activation time.

@@ -1,7 +1,14 @@
-import { ABILITIES, hasAbility, type Ability } from '../core/model/abilities';
-import type { ClusterApps } from '../core/model/apps';
-import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
-import { isPublic, hasAccount, canPowerOn, hasControlPanel, isSimulated, isOnComputer } from '../core/model/providers';
+import { ABILITIES, hasAbility, type Ability } from '../core/model/cluster/abilities';
+import type { ClusterApps } from '../core/model/cluster/apps';
+import type { ClusterSnapshot, NodeSnapshot } from '../core/model/cluster/snapshot';
+import {
+  isPublic,
+  hasAccount,
+  canPowerOn,
+  hasControlPanel,
+  isSimulated,
+  isOnComputer,
+} from '../core/model/providers/providers';
 
 /**
  * What commands need of a cluster. In package.json, `!deis.lacks.NAME` hides a command from the palette if no cluster meets the need,

@@ -1,8 +1,8 @@
-import type { PlatformName } from '../core/model/cluster';
-import { isForProduction } from '../core/model/production';
-import type { ClusterSnapshot } from '../core/model/snapshot';
-import { isPlatformInstalled } from '../core/model/units';
-import { isSimulated } from '../core/model/providers';
+import type { PlatformName } from '../core/model/cluster/cluster';
+import { isForProduction } from '../core/model/cluster/production';
+import type { ClusterSnapshot } from '../core/model/cluster/snapshot';
+import { isPlatformInstalled } from '../core/model/cluster/units';
+import { isSimulated } from '../core/model/providers/providers';
 
 /** The texts that differ between the platforms. */
 interface PlatformWords {

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as vscode from 'vscode';
-import { describeProgress, type OperationContext } from '../core/model/requests';
+import { describeProgress, type OperationContext } from '../core/model/cluster/requests';
 import { breakLinks } from './breakLinks';
 
 /**

@@ -1,4 +1,4 @@
-import type { Redactor } from '../core/model/redact';
+import type { Redactor } from '../core/model/providers/redact';
 import type { Log } from '../core/ports/host';
 
 /** Wraps a log. Secrets are removed from messages and from all causes of an error. */

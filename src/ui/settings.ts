@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { ImageRef } from '../core/model/cloud';
-import type { Bootstrap } from '../core/model/cluster';
+import type { ImageRef } from '../core/model/providers/cloud';
+import type { Bootstrap } from '../core/model/cluster/cluster';
 import type { EngineSettings } from '../core/ports/engine';
 
 /** Every setting with its type. Defaults and limits are in package.json. */

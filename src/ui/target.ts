@@ -1,20 +1,20 @@
 import * as vscode from 'vscode';
-import type { Ability } from '../core/model/abilities';
-import type { SettingName } from '../core/model/appSettings';
-import type { AppWarning } from '../core/model/checks';
+import type { Ability } from '../core/model/cluster/abilities';
+import type { SettingName } from '../core/model/apps/appSettings';
+import type { AppWarning } from '../core/model/apps/checks';
 import { ClusterError, invalidInput, notFound } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
-import { GUIDE_STEPS, nextStepOf } from '../core/model/guideSteps';
-import type { ProductionLine } from '../core/model/production';
-import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
-import { providerTitle, machineWord } from '../core/model/providers';
+import { GUIDE_STEPS, nextStepOf } from '../core/model/cluster/guideSteps';
+import type { ProductionLine } from '../core/model/cluster/production';
+import type { ClusterSnapshot, NodeSnapshot } from '../core/model/cluster/snapshot';
+import { providerTitle, machineWord } from '../core/model/providers/providers';
 import { readArguments, type Arguments } from './arguments';
 import { choose, showInfo } from './dialogs';
 import type { LazyOperator } from './lazyOperator';
 import { canUse } from './needs';
 import { withProgress } from './progress';
 import { describeState, lastSeen, NODE_STATES } from './words';
-import type { LogPeriod } from '../core/model/traffic';
+import type { LogPeriod } from '../core/model/apps/traffic';
 
 /** An app, or a part of it. */
 export interface AppTarget {

@@ -1,7 +1,7 @@
-import type { ListedKey } from '../core/model/access';
-import { formatPrice, formatHourly } from '../core/model/cost';
+import type { ListedKey } from '../core/model/cluster/access';
+import { formatPrice, formatHourly } from '../core/model/providers/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
-import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers';
+import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers/providers';
 import { describeTolerance } from '../core/model/quorum';
 import {
   type ClusterSnapshot,
@@ -9,7 +9,7 @@ import {
   type NodeState,
   type Vote,
   harmfulOverload,
-} from '../core/model/snapshot';
+} from '../core/model/cluster/snapshot';
 
 /** Texts and number formats for the whole user interface. */
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, it } from 'node:test';
-import { nextStepOf, type GuideStepId } from '../../src/core/model/guideSteps';
+import { nextStepOf, type GuideStepId } from '../../src/core/model/cluster/guideSteps';
 import { runCommand } from '../../src/core/ssh/command';
 import { withNode } from '../../src/core/ssh/nodes';
 import { waitFor } from '../../src/core/steps/poll';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { alertCommands } from '../../src/ui/alerts/commands';
 import type { Services } from '../../src/ui/calls/services';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { DEFAULT_SETTINGS, type AppSettings } from '../../src/core/model/appSettings';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../src/core/model/apps/appSettings';
 import type { Operator } from '../../src/core/operator';
 import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';

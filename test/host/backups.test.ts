@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { ClusterRestoreRequest } from '../../src/core/restore/clusterRestoreOperations';
-import type { Bucket } from '../../src/core/model/backups';
-import type { DatabaseSnapshot } from '../../src/core/model/database';
+import type { Bucket } from '../../src/core/model/data/backups';
+import type { DatabaseSnapshot } from '../../src/core/model/data/database';
 import { ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { endPause, restoreCluster } from '../../src/ui/restore/restoreCluster';

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { PublicSnapshot } from '../../src/core/model/publicSnapshot';
+import type { PublicSnapshot } from '../../src/core/model/cluster/publicSnapshot';
 import type { Api } from '../../src/extension';
 import { SUITE_LIMIT } from '../suiteLimit';
 import { activate, call, rejection, set, until } from './deis';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import { openClusterTerminal, type ClusterList } from '../../src/ui/terminals/clusterTerminal';
 
 const cluster = (id: string, ...instanceIds: number[]): ClusterSnapshot => {

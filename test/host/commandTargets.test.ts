@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { cancelledByDestroy, ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeState } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { OperationContext, StepProgress } from '../../src/core/model/requests';
+import type { OperationContext, StepProgress } from '../../src/core/model/cluster/requests';
 import { describeSoftware } from '../../src/core/watch/describe';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import type { Services } from '../../src/ui/calls/services';

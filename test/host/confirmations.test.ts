@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { describeDataAtRisk } from '../../src/core/model/database';
+import { describeDataAtRisk } from '../../src/core/model/data/database';
 import { ClusterError } from '../../src/core/model/errors';
 import type { RecoveryForecast } from '../../src/core/nodes/recoverQuorum';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { DataLoss } from '../../src/core/operations/appNotes';
 import type { Operator } from '../../src/core/operator';
-import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';
+import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/cluster/requests';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { clearToken } from '../../src/ui/account/clearToken';

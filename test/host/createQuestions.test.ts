@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suggest } from '../../src/core/setup/suggest';
-import type { Size } from '../../src/core/model/cloud';
-import type { Choices } from '../../src/core/model/requests';
+import type { Size } from '../../src/core/model/providers/cloud';
+import type { Choices } from '../../src/core/model/cluster/requests';
 import type { Operator } from '../../src/core/operator';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { digitalOcean } from '../../src/providers/digitalocean/descriptor';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Services } from '../../src/ui/calls/services';
 import { dashboardPanels } from '../../src/ui/dashboard/panel';
 import { DEIS } from '../software';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { DatabasePlan } from '../../src/core/database/databaseOperations';
-import type { AppDatabase } from '../../src/core/model/database';
+import type { AppDatabase } from '../../src/core/model/data/database';
 import { noteReleaseCommand } from '../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { describeSoftware } from '../../src/core/watch/describe';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { PublicSnapshot } from '../../src/core/model/publicSnapshot';
+import type { PublicSnapshot } from '../../src/core/model/cluster/publicSnapshot';
 import type { Api } from '../../src/extension';
 
 /** Activates the extension and returns its API. */

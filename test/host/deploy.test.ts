@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';

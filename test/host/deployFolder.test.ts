@@ -8,7 +8,7 @@ import { BuildFailure } from '../../src/core/deploy/dockerfile/parse';
 import { compareConfig } from '../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../src/core/deploy/deployOperations';
 import type { OperatorParts } from '../../src/core/operations/operatorParts';
-import { DeployFailure } from '../../src/core/model/deployFailure';
+import { DeployFailure } from '../../src/core/model/deploys/deployFailure';
 import { ClusterError } from '../../src/core/model/errors';
 import type { FolderSource } from '../../src/core/ports/apps';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';

@@ -9,7 +9,7 @@ import type { DrillOperations } from '../../src/core/drill/drillOperations';
 import type { DrillReport } from '../../src/core/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../src/core/drill/prepareDrill';
 import { ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Log } from '../../src/core/ports/host';
 import type { Services } from '../../src/ui/calls/services';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import type { SharedFolder } from '../../src/core/model/folders';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { SharedFolder } from '../../src/core/model/data/folders';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { FileOfApp, FolderRequest } from '../../src/core/ports/folders';
 import '../../src/providers/descriptors';
@@ -15,8 +15,8 @@ import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { addPlanned } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
-import { lossOf } from '../../src/core/model/diskLoss';
-import type { OperationContext } from '../../src/core/model/requests';
+import { lossOf } from '../../src/core/model/cluster/diskLoss';
+import type { OperationContext } from '../../src/core/model/cluster/requests';
 
 const clusterOn = (provider: string) =>
   ({

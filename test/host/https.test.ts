@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { AppDetails } from '../../src/core/model/apps';
-import type { Certificate } from '../../src/core/model/https';
+import type { AppDetails } from '../../src/core/model/cluster/apps';
+import type { Certificate } from '../../src/core/model/apps/https';
 import { ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';

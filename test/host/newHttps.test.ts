@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterSpec } from '../../src/core/model/cluster';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSpec } from '../../src/core/model/cluster/cluster';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { readArguments } from '../../src/ui/arguments';

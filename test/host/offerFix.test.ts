@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { DeployFailure, type Fix } from '../../src/core/model/deployFailure';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import { DeployFailure, type Fix } from '../../src/core/model/deploys/deployFailure';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import * as rules from '../../src/protocol/rules';
 import type { Services } from '../../src/ui/calls/services';
 import { offerFix } from '../../src/ui/deploy/offerFix';

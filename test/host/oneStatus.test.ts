@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { nodesOf } from '../../src/core/dashboard/sampler';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { describeHistory } from '../../src/ui/dashboard/data';
 import { describeQuorum } from '../../src/ui/quorum/describeQuorum';

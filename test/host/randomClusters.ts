@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import { describeCluster } from '../../src/core/watch/describe';
 import type { NodeSeen } from '../../src/core/watch/observation';
 import { toMember } from '../../src/platforms/deis/clients/etcdMembers';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { AppBeforeRedis, RedisSnapshot } from '../../src/core/model/redis';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { AppBeforeRedis, RedisSnapshot } from '../../src/core/model/data/redis';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';

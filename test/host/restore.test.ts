@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { Bucket } from '../../src/core/model/backups';
+import type { Bucket } from '../../src/core/model/data/backups';
 import { ClusterError } from '../../src/core/model/errors';
-import type { KeptData, RestoreReview } from '../../src/core/model/restore';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { KeptData, RestoreReview } from '../../src/core/model/data/restore';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { restoreDatabase } from '../../src/ui/restore/restoreDatabase';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { obstacle } from '../../src/core/model/obstacles';
-import type { ServerLogin } from '../../src/core/model/serverLogin';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ServerLogin } from '../../src/core/model/providers/serverLogin';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { readArguments } from '../../src/ui/arguments';
 import type { Services } from '../../src/ui/calls/services';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { UnknownCluster } from '../../src/core/model/requests';
+import type { UnknownCluster } from '../../src/core/model/cluster/requests';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { ClusterStatusBar } from '../../src/ui/window/statusBar';
 import { partOf } from './partOf';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/cluster/snapshot';
 import { describeSoftware } from '../../src/core/watch/describe';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';

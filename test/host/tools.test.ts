@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import os from 'node:os';
 import * as vscode from 'vscode';
-import { DeployFailure } from '../../src/core/model/deployFailure';
+import { DeployFailure } from '../../src/core/model/deploys/deployFailure';
 import { ClusterError } from '../../src/core/model/errors';
 import type { Operator } from '../../src/core/operator';
 import * as rules from '../../src/protocol/rules';

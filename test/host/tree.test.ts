@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/cluster/snapshot';
 import { Target } from '../../src/ui/target';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import { faultsRow } from '../../src/ui/practice/faultRows';

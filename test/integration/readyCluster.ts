@@ -5,7 +5,7 @@ import path from 'node:path';
 import { MAX_WAIT_MS } from '../../practice/test/integration/support';
 import { aloneAsync } from '../../scripts/shared/lock.mjs';
 import type { EngineSettings } from '../../src/core/ports/engine';
-import type { ClusterSpec } from '../../src/core/model/cluster';
+import type { ClusterSpec } from '../../src/core/model/cluster/cluster';
 import type { Operator } from '../../src/core/operator';
 import type { SecretStore } from '../../src/core/ports/host';
 import { PRACTICE_SPEC } from '../samples';

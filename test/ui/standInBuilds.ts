@@ -1,6 +1,6 @@
 /** A stand-in cluster on which every build fails. Plans, drafts and the folder are read by the real engine. */
 import { asGiven } from '../../src/core/deploy/flow/shared/deployment';
-import { DeployFailure } from '../../src/core/model/deployFailure';
+import { DeployFailure } from '../../src/core/model/deploys/deployFailure';
 import type { Operator } from '../../src/core/operator';
 import { withCluster as withDroplets } from './standInEngine';
 

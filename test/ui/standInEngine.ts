@@ -1,7 +1,7 @@
 /** Makes the real engine show one cluster of droplets that does not exist. */
-import type { ListedKey } from '../../src/core/model/access';
-import type { ProductionChange } from '../../src/core/model/production';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { ListedKey } from '../../src/core/model/cluster/access';
+import type { ProductionChange } from '../../src/core/model/cluster/production';
+import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { describeSoftware } from '../../src/core/watch/describe';
 import { Listeners } from '../../src/core/watch/listeners';

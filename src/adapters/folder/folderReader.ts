@@ -1,6 +1,6 @@
 import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/text';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import os from 'node:os';
-import type { History } from '../../core/model/commit';
+import type { History } from '../../core/model/deploys/commit';
 import { parseCommit } from '../../core/parse/gitCommit';
 import { runGitOrThrow } from './repository';
 import { runGit, type GitRun } from './runGit';

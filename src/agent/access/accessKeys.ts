@@ -1,5 +1,5 @@
 /** The SSH keys of the computers that manage the cluster, in its record. */
-import { LAST_KEY } from '../../core/model/access';
+import { LAST_KEY } from '../../core/model/cluster/access';
 import { parsePublicKey } from '../../core/model/publicKey';
 import type { Input, Result } from '../../protocol';
 import type { Agent, Handlers } from '../apps/agent';

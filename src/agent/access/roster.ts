@@ -1,6 +1,6 @@
 /** What the computers that manage the cluster share. It is part of the cluster's record, where older agents keep it without reading it. */
 import * as v from 'valibot';
-import { accessKeySchema, describeBusyCluster, LEASE_MINUTES } from '../../core/model/access';
+import { accessKeySchema, describeBusyCluster, LEASE_MINUTES } from '../../core/model/cluster/access';
 import type { Input, Result } from '../../protocol';
 import { Roster, ROSTER_VERSION, Work } from '../../protocol/access';
 import type { Agent } from '../apps/agent';

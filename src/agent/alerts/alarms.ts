@@ -1,5 +1,5 @@
 /** Decides when a problem is reported, and when it is over. There is no I/O here. */
-import { WEEK_MS } from '../../core/model/reboots';
+import { WEEK_MS } from '../../core/model/cluster/reboots';
 import type { Alarm, Ledger, Message } from '../cluster/alertsRecord';
 import { MINUTE, SECOND } from '../system/timing';
 

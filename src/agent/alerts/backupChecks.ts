@@ -6,7 +6,7 @@ import {
   warnOfRoom,
   type BackupStatus,
   type DatabaseBackups,
-} from '../../core/model/backups';
+} from '../../core/model/data/backups';
 import type { Agent } from '../apps/agent';
 import { findOutgrowing } from '../backups/restoreRoom';
 import { describeBackups } from '../backups/settings';

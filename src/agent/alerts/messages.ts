@@ -1,5 +1,5 @@
 /** Messages consist of fixed sentences, numbers and names. They never quote an error, which could contain a secret. */
-import { SHRINKAGE_DAYS } from '../../core/model/backups';
+import { SHRINKAGE_DAYS } from '../../core/model/data/backups';
 import type { Message } from '../cluster/alertsRecord';
 import { newId } from '../cluster/recordStore';
 import { MINUTE } from '../system/timing';

@@ -1,5 +1,5 @@
 /** The checks of nodes, their disks and the quorum. */
-import { limitByCopies } from '../../core/model/database';
+import { limitByCopies } from '../../core/model/data/database';
 import { isDiskNearlyFull } from '../../core/model/disks';
 import { formatSize } from '../../core/model/format';
 import { remainingTolerance } from '../../core/model/quorum';

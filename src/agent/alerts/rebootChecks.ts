@@ -1,5 +1,5 @@
 import { joinNames } from '../../core/model/format';
-import { WEEK_MS } from '../../core/model/reboots';
+import { WEEK_MS } from '../../core/model/cluster/reboots';
 import type { Agent } from '../apps/agent';
 import { findAppsWithData } from '../upkeep/dataOnNode';
 import type { Check } from './alarms';

@@ -1,10 +1,10 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
-import { ALSO_ERASED } from '../../core/model/checks';
-import { findDatabaseTrouble } from '../../core/model/database';
-import { describeFolderProblem } from '../../core/model/folders';
+import { ALSO_ERASED } from '../../core/model/apps/checks';
+import { findDatabaseTrouble } from '../../core/model/data/database';
+import { describeFolderProblem } from '../../core/model/data/folders';
 import { capitalize } from '../../core/model/format';
-import { describeResult, formatUtc } from '../../core/model/jobs';
-import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/redis';
+import { describeResult, formatUtc } from '../../core/model/apps/jobs';
+import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/data/redis';
 import type { Agent } from '../apps/agent';
 import { hasDataAtRisk } from '../checks/warnings';
 import { readReported, type Reported } from '../cluster/peers';
@@ -23,7 +23,7 @@ import type { Check } from './alarms';
 import { checkBackups } from './backupChecks';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
-import { describeFailedRequests } from '../../core/model/traffic';
+import { describeFailedRequests } from '../../core/model/apps/traffic';
 import { judgeRequests } from '../traffic/recentRequests';
 
 function checkRedis(agent: Agent, isDisturbed: boolean): Check[] {

@@ -1,6 +1,6 @@
 /** The checks of the nodes' operating system. One alarm stands for all nodes that share the cause. */
 import { joinNames } from '../../core/model/format';
-import { WEEK_MS } from '../../core/model/reboots';
+import { WEEK_MS } from '../../core/model/cluster/reboots';
 import type { Agent } from '../apps/agent';
 import { DAY } from '../system/timing';
 import { findAppsWithData } from '../upkeep/dataOnNode';

@@ -1,7 +1,7 @@
 /** Calls the webhook and the heartbeat address. No result contains a part of the address or of the reply's body. */
 import * as http from 'node:http';
 import * as https from 'node:https';
-import type { AlertFormat, AlertSettings } from '../../core/model/alerts';
+import type { AlertFormat, AlertSettings } from '../../core/model/cluster/alerts';
 import type { Message } from '../cluster/alertsRecord';
 import { SECOND } from '../system/timing';
 import { plainName } from './messages';

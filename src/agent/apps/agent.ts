@@ -13,7 +13,7 @@ import type { Router } from '../router/router';
 import type { Stream } from '../stream';
 import type { Changes } from '../system/timing';
 import type { TrafficStore } from '../traffic/trafficStore';
-import type { ApplySchema } from './schemaOptions';
+import type { ApplySchema } from './sql/schemaOptions';
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
 export interface Agent {

@@ -1,4 +1,4 @@
-import { internalHost } from '../../core/model/names';
+import { internalHost } from '../../core/model/cluster/names';
 import type { Agent } from './agent';
 import { createAppRecord, ignoreMissingApp, noSuchApp, removeAppRecord, updateApp } from '../cluster/appRecord';
 import { storeClusterDomain } from '../cluster/clusterRecord';
@@ -10,9 +10,9 @@ import type { Input } from '../../protocol';
 import { defaultHost } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
-import { withLock } from './change';
+import { withLock } from './changes/change';
 import { removePathsTo, removeStalePaths } from './paths';
-import { removeServices } from './services';
+import { removeServices } from './containers/services';
 import { hasNoDomains } from './settings';
 
 const domainTaken = (domain: string, owner: string): AgentError =>

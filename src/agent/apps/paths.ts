@@ -1,10 +1,10 @@
 /** A path makes its target public. So it may lead only to an app that exists, and never to a later app of the same name. */
-import type { AppPath } from '../../core/model/appPaths';
+import type { AppPath } from '../../core/model/apps/appPaths';
 import { ignoreMissingApp, noSuchApp, settingsOf, updateApp, withSettings } from '../cluster/appRecord';
 import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Agent } from './agent';
-import { withLock } from './change';
+import { withLock } from './changes/change';
 
 export async function checkTargets(owner: string, paths: readonly AppPath[]): Promise<void> {
   const { apps } = await readState();

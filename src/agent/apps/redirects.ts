@@ -1,5 +1,5 @@
 /** Judges where an app's first page sends its visitors. */
-import { LOCAL_DOMAIN, localHost } from '../../core/model/names';
+import { LOCAL_DOMAIN, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import { MAX_SUBJECT } from '../../protocol/checks';
 import { httpsOfferOf } from '../router/httpsOffer';

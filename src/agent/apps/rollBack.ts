@@ -8,13 +8,13 @@ import { AgentError } from '../errors';
 import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';
 import type { Agent } from './agent';
-import { withChanges } from './appChanges';
-import { changeApp } from './change';
-import { withoutReplacedValues, withValues } from './databaseValues';
-import { otherAppsOf } from './keptPlans';
-import { warnOfReplacedRedis } from './redisValue';
-import { runsInRollBack } from './releaseCommand';
-import { listFileSecrets, withRelease, warnOfTypes } from './releases';
+import { withChanges } from './changes/appChanges';
+import { changeApp } from './changes/change';
+import { withoutReplacedValues, withValues } from './values/databaseValues';
+import { otherAppsOf } from './releases/keptPlans';
+import { warnOfReplacedRedis } from './values/redisValue';
+import { runsInRollBack } from './changes/releaseCommand';
+import { listFileSecrets, withRelease, warnOfTypes } from './releases/releases';
 
 export async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
   const release = app.releases.find(({ version }) => version === wanted);

@@ -1,5 +1,5 @@
 /** The streams that list backups and get data out of a database. */
-import type { Bucket } from '../../core/model/backups';
+import type { Bucket } from '../../core/model/data/backups';
 import type { Input, Result } from '../../protocol';
 import { databaseNameOf } from '../../protocol/database/apps';
 import type { Agent } from '../apps/agent';

@@ -1,8 +1,8 @@
 /** What a backup of the apps holds. It is a format of the bucket, which later versions must go on reading. */
 import * as v from 'valibot';
-import { URL_SCHEMES } from '../../core/model/database';
-import { redisMemoryProblem } from '../../core/model/redis';
-import { folderPathProblem } from '../../core/model/folders';
+import { URL_SCHEMES } from '../../core/model/data/database';
+import { redisMemoryProblem } from '../../core/model/data/redis';
+import { folderPathProblem } from '../../core/model/data/folders';
 import { Domain, Networks, Settings } from '../../protocol';
 import { AlertSettings } from '../../protocol/alerts';
 import { DatabaseId } from '../../protocol/database/apps';

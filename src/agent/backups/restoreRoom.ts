@@ -1,5 +1,5 @@
 /** A restore and its test each need room for a second copy of the database. */
-import { KEPT_ID } from '../../core/model/restore';
+import { KEPT_ID } from '../../core/model/data/restore';
 import { databaseNameOf } from '../../protocol/database/apps';
 import type { Agent } from '../apps/agent';
 import { commonRoom } from '../database/server/sizing';

@@ -1,5 +1,5 @@
 /** Restores a backup into a scratch server, with the code and the rights of a real restore, and counts its rows. */
-import type { Backup, RestoreTest } from '../../core/model/backups';
+import type { Backup, RestoreTest } from '../../core/model/data/backups';
 import { formatSize } from '../../core/model/format';
 import { databaseNameOf } from '../../protocol/database/apps';
 import { DATABASE_FOLDER } from '../../protocol/database/server';

@@ -4,9 +4,9 @@
  */
 import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { databaseIdOf } from '../../core/model/databaseNames';
+import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
-import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/pause';
+import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/releases/pause';
 import { schemeOf, urlsOf } from '../cluster/databaseLinks';
 import type { AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';

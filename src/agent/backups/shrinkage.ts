@@ -1,5 +1,5 @@
 /** Notices that a database has lost most of its rows. Its dumps show that, while its files keep their size after a DELETE. */
-import { SHRINKAGE_DAYS, type Backup, type Shrinkage } from '../../core/model/backups';
+import { SHRINKAGE_DAYS, type Backup, type Shrinkage } from '../../core/model/data/backups';
 import { DAY } from '../system/timing';
 
 type Dump = Pick<Backup, 'takenAt' | 'bytes'>;

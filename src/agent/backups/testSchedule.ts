@@ -1,7 +1,7 @@
 /** The weekly restore test. It runs beside a standby, because commits don't wait for the slowest one. */
 import { existsSync } from 'node:fs';
 import pLimit from 'p-limit';
-import type { RestoreTest } from '../../core/model/backups';
+import type { RestoreTest } from '../../core/model/data/backups';
 import { formatSize } from '../../core/model/format';
 import type { Result } from '../../protocol';
 import type { BackupsRecord, History } from '../../protocol/backups';

@@ -1,5 +1,5 @@
 /** When apps are looked at: around a deploy by the node that is asked, and later by the leader. */
-import type { AppWarning } from '../../core/model/checks';
+import type { AppWarning } from '../../core/model/apps/checks';
 import type { Input } from '../../protocol';
 import type { Agent, Handlers } from '../apps/agent';
 import { readApp, type AppRecord } from '../cluster/appRecord';

@@ -1,5 +1,5 @@
-import { unchecked } from '../../core/model/checks';
-import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
+import { unchecked } from '../../core/model/apps/checks';
+import { lossOf, type DiskLoss } from '../../core/model/cluster/diskLoss';
 import type { Agent } from '../apps/agent';
 import type { AppRecord } from '../cluster/appRecord';
 import { fallBackTo } from '../system/unexpected';

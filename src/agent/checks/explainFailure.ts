@@ -2,19 +2,19 @@
 import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosis/failedRequest';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
-import { FAILING_PATH } from '../../core/model/checks';
+import { FAILING_PATH } from '../../core/model/apps/checks';
 import { hideInCause } from '../../core/hiding/hideInCause';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
-import { readLastLines } from '../apps/logs';
-import { printerOf } from '../apps/hideOutput';
+import { readLastLines } from '../apps/logs/logs';
+import { printerOf } from '../apps/values/hideOutput';
 import type { AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
 import { hideTokens, isToken } from '../router/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
-import { factsOf } from '../apps/appFacts';
+import { factsOf } from '../apps/values/appFacts';
 import { nameRequest } from './failingPaths';
 
 /** How far from its request a line may be. The wide margin is for loggers that buffer, and for clocks that differ. */

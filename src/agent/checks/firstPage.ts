@@ -3,7 +3,7 @@
  * missing file to the previous release.
  */
 import { joinNames } from '../../core/model/format';
-import { PROBE_AGENT } from '../../core/model/traffic';
+import { PROBE_AGENT } from '../../core/model/apps/traffic';
 import { PORTS } from '../../protocol';
 import { MAX_SUBJECT, type Finding } from '../../protocol/checks';
 import { open, type Target } from '../system/http';

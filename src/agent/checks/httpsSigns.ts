@@ -1,5 +1,5 @@
 /** How an app shows that it needs HTTPS, or does not notice that it has it. */
-import { BROWSER_WILL_ASK } from '../../core/model/https';
+import { BROWSER_WILL_ASK } from '../../core/model/apps/https';
 import type { Finding } from '../../protocol/checks';
 import type { HttpsOffer } from '../router/httpsOffer';
 import type { Answer } from './debugSigns';

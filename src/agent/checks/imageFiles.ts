@@ -1,6 +1,6 @@
 /** Recognizes copies of an image's files, such as collectstatic makes at a start. The next release has them again. */
 import path from 'node:path';
-import { isSqliteName } from '../../core/model/folders';
+import { isSqliteName } from '../../core/model/data/folders';
 import { MB } from '../../core/model/measures';
 import { walk, withFile, type Area, type OpenFile } from './containerFiles';
 import { DOCUMENT_NAME, SQLITE_HEADER_BYTES } from './dataRules';

@@ -1,7 +1,7 @@
 /** The warnings in an app's record: storing, reading and dismissing them. */
 import { isDeepStrictEqual } from 'node:util';
-import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/checks';
-import { lossOf } from '../../core/model/diskLoss';
+import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/apps/checks';
+import { lossOf } from '../../core/model/cluster/diskLoss';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/appRecord';

@@ -1,6 +1,6 @@
 /** Finds the databases and uploads that the processes on this node have written to their own disks. */
 import * as v from 'valibot';
-import { isInFolder } from '../../core/model/folders';
+import { isInFolder } from '../../core/model/data/folders';
 import { MAX_SUBJECT } from '../../protocol/checks';
 import type { Container } from '../../protocol';
 import { ignoreMissing, readDocker } from '../docker/api';

@@ -1,6 +1,6 @@
 /** The record of an app. */
 import * as v from 'valibot';
-import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/apps/appSettings';
 import { ignoreMissing, removeFromDocker } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
 import { Settings } from '../../protocol';

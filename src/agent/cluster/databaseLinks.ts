@@ -1,5 +1,5 @@
 /** Which databases belong to an app, according to its record. */
-import type { UrlScheme } from '../../core/model/database';
+import type { UrlScheme } from '../../core/model/data/database';
 import type { AppRecord } from './appRecord';
 
 export type Linked = Pick<AppRecord, 'database' | 'furtherDatabases' | 'redis'>;

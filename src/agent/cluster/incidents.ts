@@ -1,4 +1,4 @@
-import type { IncidentKind } from '../../core/model/health';
+import type { IncidentKind } from '../../core/model/apps/health';
 import type { Incident } from '../../protocol';
 import { log, MINUTE } from '../system/timing';
 

@@ -1,6 +1,6 @@
 /** The agent's command line. `src/protocol` describes the commands that the extension uses. */
 import * as v from 'valibot';
-import { runInTerminal } from '../apps/oneOff';
+import { runInTerminal } from '../apps/containers/oneOff';
 import { addressesOf, readKnown } from '../cluster/clusterView';
 import { errorEvent, messageOf } from '../errors';
 import { say } from '../git/askAgent';

@@ -6,11 +6,11 @@ import {
   serviceTargets,
   type Service,
   type Task,
-} from '../apps/services';
+} from '../apps/containers/services';
 import type { Agent } from '../apps/agent';
-import { discardOldImages } from '../apps/jointDeploy';
-import { watchLostTasks } from '../apps/lostTasks';
-import { withRestart } from '../apps/releases';
+import { discardOldImages } from '../apps/deploys/jointDeploy';
+import { watchLostTasks } from '../apps/containers/lostTasks';
+import { withRestart } from '../apps/releases/releases';
 import { storeSwarmSettings } from '../cluster/swarmSettings';
 import { readReported } from '../cluster/peers';
 import { recentEnds } from '../../protocol/recentEnds';

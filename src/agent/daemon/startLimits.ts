@@ -1,6 +1,6 @@
 /** Keeps one app from taking the node or another app down. docs/health.md has the rules. */
 import type { Agent } from '../apps/agent';
-import { reservedMbOfAll } from '../../core/model/redis';
+import { reservedMbOfAll } from '../../core/model/data/redis';
 import { log, repeat, SECOND } from '../system/timing';
 import { readBudget, readNodeKind } from '../limits/budget';
 import { DiskGuard } from '../limits/disk';

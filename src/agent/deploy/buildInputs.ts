@@ -3,7 +3,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { resolvePublicValues } from '../../core/deploy/source/publicValues';
 import { findUses, namesOf, namesWithDefault, secretsOf } from '../../core/deploy/dockerfile/buildValues';
-import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
+import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/apps/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';

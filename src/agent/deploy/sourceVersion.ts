@@ -1,6 +1,6 @@
 /** Tells a build its commit, under the name that Heroku uses. */
-import { ALL_PUBLIC } from '../../core/model/buildValues';
-import type { Commit } from '../../core/model/commit';
+import { ALL_PUBLIC } from '../../core/model/apps/buildValues';
+import type { Commit } from '../../core/model/deploys/commit';
 import { runProgram } from '../system/program';
 import type { BuildInputs } from './buildInputs';
 

@@ -4,7 +4,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { SECOND } from '../system/timing';
 import { describeProcess, LABEL, type ListedContainer } from './containers';
 import { openDocker } from './api';
-import { GAP_CAUSES, type AppLogLine } from '../../core/model/traffic';
+import { GAP_CAUSES, type AppLogLine } from '../../core/model/apps/traffic';
 import { justAfter } from '../../core/parse/appLog';
 import { LIMITS } from '../../protocol/rules';
 

@@ -1,7 +1,7 @@
 /** The few requests that the agent itself sends to a bucket. s3fs only logs why it fails, and takes minutes to give up. */
 import { createHash, createHmac } from 'node:crypto';
 import http from 'node:http';
-import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/folders';
+import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/data/folders';
 import { SECOND } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
 

@@ -1,8 +1,8 @@
 /** What is in a folder, or at its path in the app's image. */
 import { readdir } from 'node:fs/promises';
-import { isSqliteName, LOCAL_VOLUME } from '../../core/model/folders';
+import { isSqliteName, LOCAL_VOLUME } from '../../core/model/data/folders';
 import type { FolderRecord } from '../../protocol/folders';
-import { createContainer } from '../apps/oneOff';
+import { createContainer } from '../apps/containers/oneOff';
 import { readApp } from '../cluster/appRecord';
 import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
 import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';

@@ -3,10 +3,15 @@
  * but the folder, because the app may have made links that lead anywhere.
  */
 import path from 'node:path';
-import { describeFolderProblem, FOLDER_LIMITS, type FolderEntry, type FolderProblem } from '../../core/model/folders';
+import {
+  describeFolderProblem,
+  FOLDER_LIMITS,
+  type FolderEntry,
+  type FolderProblem,
+} from '../../core/model/data/folders';
 import type { Input, Result } from '../../protocol';
 import type { Agent } from '../apps/agent';
-import { mountedFolder, sourceOf, type MountedFolder } from '../apps/folderMount';
+import { mountedFolder, sourceOf, type MountedFolder } from '../apps/containers/folderMount';
 import { readApp } from '../cluster/appRecord';
 import { newId } from '../cluster/recordStore';
 import { BUSYBOX_MOUNT } from '../docker/containers';

@@ -1,4 +1,4 @@
-import type { FolderProblemKind } from '../../core/model/folders';
+import type { FolderProblemKind } from '../../core/model/data/folders';
 import { messageOf } from '../errors';
 import { log, MINUTE, now, SECOND } from '../system/timing';
 import { answers, keepMarked, type BucketProblem, type LocatedBucket } from './bucket';

@@ -1,7 +1,7 @@
 /** Finds SQLite databases in a shared folder by their first bytes, as on a process's disk. A name such as `app.db` needs no read. */
-import { isSqliteName, type FolderEntry } from '../../core/model/folders';
+import { isSqliteName, type FolderEntry } from '../../core/model/data/folders';
 import type { FolderRecord } from '../../protocol/folders';
-import { sourceOf } from '../apps/folderMount';
+import { sourceOf } from '../apps/containers/folderMount';
 import { walk, withFile } from '../checks/containerFiles';
 import { HEAD_BYTES, isSqlite } from '../checks/dataRules';
 import { listObjects, readStart, type LocatedBucket } from './bucket';

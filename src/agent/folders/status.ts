@@ -1,4 +1,4 @@
-import type { FolderProblem, SharedFolder } from '../../core/model/folders';
+import type { FolderProblem, SharedFolder } from '../../core/model/data/folders';
 import type { FolderRecord, FolderReport } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
 

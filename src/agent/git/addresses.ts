@@ -1,6 +1,6 @@
 /** Where an app is reached, for the user's terminal. */
-import { publicPathsTo } from '../../core/model/appPaths';
-import { findSiteHost, internalAddress } from '../../core/model/names';
+import { publicPathsTo } from '../../core/model/apps/appPaths';
+import { findSiteHost, internalAddress } from '../../core/model/cluster/names';
 import { settingsOf } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import { addressOf } from '../https/schedule';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { runProgram } from '../system/program';
-import type { Commit } from '../../core/model/commit';
+import type { Commit } from '../../core/model/deploys/commit';
 import { parseCommit } from '../../core/parse/gitCommit';
 import { CommitId, CommitSchema } from '../../protocol/deploy/commit';
 

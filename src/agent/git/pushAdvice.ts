@@ -2,12 +2,12 @@
 import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
-import { hasLocalHttps, localHost } from '../../core/model/names';
+import { hasLocalHttps, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
-import { hideInDiagnosis, printerOf } from '../apps/hideOutput';
-import { readLastLines } from '../apps/logs';
-import { factsOf } from '../apps/appFacts';
+import { hideInDiagnosis, printerOf } from '../apps/values/hideOutput';
+import { readLastLines } from '../apps/logs/logs';
+import { factsOf } from '../apps/values/appFacts';
 import type { AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';

@@ -9,7 +9,7 @@ import {
   type SqlFileHash,
   type SqlOrder,
   type Tables,
-} from '../../core/model/tables';
+} from '../../core/model/deploys/tables';
 import { AgentError } from '../errors';
 import { readPushOptions } from './history';
 

@@ -8,9 +8,9 @@ import { readTables } from '../../core/deploy/file/readTables';
 import { nameAppsAround } from '../../core/deploy/file/site';
 import { describeMisnamed, describeSlips } from '../../core/deploy/file/slips';
 import { hasFolder } from '../../core/deploy/source/origin';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError } from '../../core/model/errors';
-import { describeOrigin, type Origin } from '../../core/model/origin';
+import { describeOrigin, type Origin } from '../../core/model/deploys/origin';
 import { AgentError } from '../errors';
 
 interface Earlier {

@@ -1,7 +1,7 @@
 /** Each push goes into an empty repository, so git itself never refuses a stale branch. */
-import { contains, describeReleased, isOlder, shortId, type Commit } from '../../core/model/commit';
+import { contains, describeReleased, isOlder, shortId, type Commit } from '../../core/model/deploys/commit';
 import { rollBackSummary } from '../../protocol';
-import { expectedCommits, runningCommit } from '../apps/pushedCommits';
+import { expectedCommits, runningCommit } from '../apps/releases/pushedCommits';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import type { PushHistory } from './history';

@@ -2,8 +2,8 @@
 import { totalmem } from 'node:os';
 import { LIMITS } from '../../protocol/rules';
 import type { Agent } from '../apps/agent';
-import { describeBusy } from '../apps/change';
-import { otherAppsOf } from '../apps/keptPlans';
+import { describeBusy } from '../apps/changes/change';
+import { otherAppsOf } from '../apps/releases/keptPlans';
 import { noSuchApp, type AppRecord } from '../cluster/appRecord';
 import { readState, type State } from '../cluster/state';
 import { patiently } from '../docker/api';

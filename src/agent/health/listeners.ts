@@ -1,6 +1,6 @@
 /** Where a web process listens that the routers can't reach, and what its user has to change. */
 import { readFile } from 'node:fs/promises';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { joinNames } from '../../core/model/format';
 import { inspectContainer } from '../docker/containers';
 import { REFUSES_IPV4 } from './checkSpec';

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import * as v from 'valibot';
-import { pausedHosts } from '../apps/pause';
+import { pausedHosts } from '../apps/releases/pause';
 import type { ClusterView } from '../cluster/clusterView';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { askPeer, type Peers } from '../cluster/peers';

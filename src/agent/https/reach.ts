@@ -11,7 +11,7 @@ import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../../protocol/https';
 import { CHALLENGE_PATH } from '../router/haproxyConfig';
 import { SECOND } from '../system/timing';
-import { PROBE_AGENT } from '../../core/model/traffic';
+import { PROBE_AGENT } from '../../core/model/apps/traffic';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 const ASK_MS = 6 * SECOND;

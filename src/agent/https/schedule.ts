@@ -1,5 +1,5 @@
 /** When a domain's certificate is ordered, and what the user is told meanwhile. */
-import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/https';
+import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/apps/https';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/state';
 import type { Certificate } from '../../protocol/https';

@@ -1,11 +1,11 @@
 /** The container of one run. It does not depend on the agent's process, and it stays after its end, because it holds the log. */
 import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import { JOB_HOURS } from '../../core/model/jobs';
-import { withDatabase } from '../apps/databaseValues';
-import { withFolder } from '../apps/folderMount';
-import { createContainer } from '../apps/oneOff';
-import { procfileCommand } from '../apps/serviceSpec';
+import { JOB_HOURS } from '../../core/model/apps/jobs';
+import { withDatabase } from '../apps/values/databaseValues';
+import { withFolder } from '../apps/containers/folderMount';
+import { createContainer } from '../apps/containers/oneOff';
+import { procfileCommand } from '../apps/containers/serviceSpec';
 import type { ClusterView } from '../cluster/clusterView';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';

@@ -1,5 +1,5 @@
 /** How the record of a job changes. These functions are pure, and return the same record if there is nothing to write. */
-import type { JobResult } from '../../core/model/jobs';
+import type { JobResult } from '../../core/model/apps/jobs';
 import type { CronRecord } from '../../protocol/jobs';
 import { MINUTE, SECOND } from '../system/timing';
 import { nextDue } from './definitions/schedule';

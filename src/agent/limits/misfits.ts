@@ -1,4 +1,4 @@
-import { reservedMbOfAll } from '../../core/model/redis';
+import { reservedMbOfAll } from '../../core/model/data/redis';
 import { readKnown } from '../cluster/clusterView';
 import { describeProcess, LABEL, listContainers } from '../docker/containers';
 import { readBudget, readNodeKind } from './budget';

@@ -1,4 +1,4 @@
-import type { IncidentKind } from '../../core/model/health';
+import type { IncidentKind } from '../../core/model/apps/health';
 import type { Container } from '../../protocol';
 import { APPS, BUILD_GROUP, Group } from './groups';
 

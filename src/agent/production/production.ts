@@ -1,5 +1,5 @@
 /** What the cluster knows for the row "Ready for production". */
-import { isStaging, type Certificate } from '../../core/model/https';
+import { isStaging, type Certificate } from '../../core/model/apps/https';
 import type { App, Input, Result } from '../../protocol';
 import { updateProduction } from '../cluster/clusterRecord';
 import type { State } from '../cluster/state';

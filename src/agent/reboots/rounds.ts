@@ -1,6 +1,6 @@
 /** In the weekly window, each node that has a reboot due takes the turn, is drained, and reboots itself. */
 import { existsSync } from 'node:fs';
-import { isOpen, lastStart } from '../../core/model/reboots';
+import { isOpen, lastStart } from '../../core/model/cluster/reboots';
 import { TURN } from '../../protocol/upkeep';
 import type { Agent } from '../apps/agent';
 import { updateReboots, type RebootsRecord } from '../cluster/rebootsRecord';

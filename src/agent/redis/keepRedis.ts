@@ -1,6 +1,6 @@
 /** The loops that make a node follow the record of Redis. Without a record, they do nothing. */
 import { existsSync } from 'node:fs';
-import { findRedisShortage } from '../../core/model/redis';
+import { findRedisShortage } from '../../core/model/data/redis';
 import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
 import { newId } from '../cluster/recordStore';

@@ -1,5 +1,5 @@
 /** The state of each Redis, from the reports of the nodes. */
-import { findRedisShortage } from '../../core/model/redis';
+import { findRedisShortage } from '../../core/model/data/redis';
 import type { RedisStatus } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
 import type { State } from '../cluster/state';

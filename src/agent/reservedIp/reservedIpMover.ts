@@ -1,4 +1,4 @@
-import { JOINED_PATH } from '../../core/model/router';
+import { JOINED_PATH } from '../../core/model/cluster/router';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import { updateMover, type MoverRecord } from '../cluster/moverRecord';

@@ -7,7 +7,7 @@
  */
 import { STATUS_CODES } from 'node:http';
 import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
-import { internalHosts, localHost } from '../../core/model/names';
+import { internalHosts, localHost } from '../../core/model/cluster/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing } from './routes';
 import { MARK_FAILURE } from './counting';

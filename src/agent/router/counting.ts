@@ -7,7 +7,7 @@
 
 import { SECOND } from '../system/timing';
 import { countersTable } from '../../adapters/net/haproxyLimits';
-import { PROBE_AGENT } from '../../core/model/traffic';
+import { PROBE_AGENT } from '../../core/model/apps/traffic';
 import { NOTE_GOOD_ANSWER, REQUEST_KEY } from './goodAnswers';
 import { hideTokens } from './hideTokens';
 

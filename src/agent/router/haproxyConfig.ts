@@ -1,7 +1,7 @@
 import { BUFFER_SIZE, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
-import { FORWARDED_BY_FRONT } from '../../core/model/https';
-import { localHost } from '../../core/model/names';
-import { JOINED_PATH } from '../../core/model/router';
+import { FORWARDED_BY_FRONT } from '../../core/model/apps/https';
+import { localHost } from '../../core/model/cluster/names';
+import { JOINED_PATH } from '../../core/model/cluster/router';
 import { OWN_REGISTRY } from '../deploy/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';

@@ -1,4 +1,4 @@
-import { hasLocalHttps } from '../../core/model/names';
+import { hasLocalHttps } from '../../core/model/cluster/names';
 import type { Routing } from './routes';
 
 /** `local`: beside HTTP, and only for a visitor who asks for it. */

@@ -1,5 +1,5 @@
 /** How HAProxy follows the setting Paths. It looks a request up once, so the paths of the target don't apply, and none can loop. */
-import type { AppPath } from '../../core/model/appPaths';
+import type { AppPath } from '../../core/model/apps/appPaths';
 import { RUN_FOLDER } from '../system/files';
 import type { Route } from './routes';
 

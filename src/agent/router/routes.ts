@@ -1,4 +1,4 @@
-import type { AppSettings } from '../../core/model/appSettings';
+import type { AppSettings } from '../../core/model/apps/appSettings';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';

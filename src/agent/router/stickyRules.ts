@@ -1,5 +1,5 @@
 /** How HAProxy keeps a visitor on one process. A cookie names that process, so every router finds it. */
-import { stickyModeOf, type StickyMode } from '../../core/model/appSettings';
+import { stickyModeOf, type StickyMode } from '../../core/model/apps/appSettings';
 import { field, ID_LENGTH, PROCESS_MAP, TO_CHOICES, TO_OFFSET } from './processMap';
 import type { Route } from './routes';
 

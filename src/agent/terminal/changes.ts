@@ -1,12 +1,12 @@
 /** The commands that change an app. Each checks what the editor would ask about, and then calls what the editor's request calls. */
-import { requireDomain } from '../../core/model/appRules';
+import { requireDomain } from '../../core/model/apps/appRules';
 import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { decodeText } from '../../core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { addDomain, removeDomain } from '../apps/appCalls';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
-import { checkValues, withDatabase, withValues } from '../apps/databaseValues';
+import { checkValues, withDatabase, withValues } from '../apps/values/databaseValues';
 import { dataForRollBack, previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
 import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';

@@ -1,7 +1,7 @@
 /** A terminal command asks for no confirmation. So a change that would lose data is refused, unless it has --force. */
-import type { DiskLoss } from '../../core/model/diskLoss';
+import type { DiskLoss } from '../../core/model/cluster/diskLoss';
 import { joinNames } from '../../core/model/format';
-import { leadsToData } from '../../core/model/dataValues';
+import { leadsToData } from '../../core/model/data/dataValues';
 import { findDiskLoss } from '../checks/diskLoss';
 import { AgentError } from '../errors';
 import type { Operation } from './operation';

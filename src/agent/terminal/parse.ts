@@ -1,6 +1,6 @@
 /** Reads the line that ssh has sent. ssh joins its arguments with spaces, and no shell reads the line here. */
 import type * as v from 'valibot';
-import { cleanDomain, processCountProblem } from '../../core/model/appRules';
+import { cleanDomain, processCountProblem } from '../../core/model/apps/appRules';
 import { DAY, HOUR, MINUTE, SECOND } from '../../core/model/measures';
 import { lengthProblem, quoted } from '../../core/model/nameRules';
 import { parseLogTime } from '../../core/parse/logTime';

@@ -1,6 +1,6 @@
 /** All that a key which may operate apps can ask of the agent. None of these names is passed on to the requests of the extension. */
 import * as v from 'valibot';
-import { furtherNameProblem } from '../../core/model/databaseNames';
+import { furtherNameProblem } from '../../core/model/data/databaseNames';
 import { Command, Domain, STREAMS } from '../../protocol';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';

@@ -1,10 +1,10 @@
 import { stripColours } from '../../core/parse/lines';
-import { HIDDEN } from '../../core/model/redact';
+import { HIDDEN } from '../../core/model/providers/redact';
 import { secretHider } from '../../core/hiding/hideSecrets';
 import { LIMITS } from '../../protocol/rules';
-import { readEnvironments } from '../apps/environments';
-import { HidingQueue } from '../apps/hideOutput';
-import { runInContainer } from '../apps/oneOff';
+import { readEnvironments } from '../apps/values/environments';
+import { HidingQueue } from '../apps/values/hideOutput';
+import { runInContainer } from '../apps/containers/oneOff';
 import { sendBytes, type Stream } from '../stream';
 import { lines } from '../system/lines';
 import { keptInLog } from './keepInLog';

@@ -1,6 +1,6 @@
 /** A command waits for its reader, and keeps its locks in the database meanwhile. A forgotten pager must not block a migration or a backup. */
-import { askDatabase, connectionOf } from '../apps/emptyDatabase';
-import { withLogins } from '../apps/oneOff';
+import { askDatabase, connectionOf } from '../apps/sql/emptyDatabase';
+import { withLogins } from '../apps/containers/oneOff';
 import { urlsOf } from '../cluster/databaseLinks';
 import type { AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';

@@ -1,16 +1,16 @@
 /** The commands that only show something: apps, info and releases. Scripts read the JSON, so its fields keep their names. */
 import { nameDrift, summarizeFile } from '../../core/deploy/file/drift';
-import { APP_FILE } from '../../core/model/appFile';
-import { withoutDismissed } from '../../core/model/checks';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import { withoutDismissed } from '../../core/model/apps/checks';
 import { joinNames } from '../../core/model/format';
-import { describeIncident } from '../../core/model/health';
-import { internalAddress } from '../../core/model/names';
-import { describeFailedRequests } from '../../core/model/traffic';
+import { describeIncident } from '../../core/model/apps/health';
+import { internalAddress } from '../../core/model/cluster/names';
+import { describeFailedRequests } from '../../core/model/apps/traffic';
 import { hideInCause } from '../../core/hiding/hideInCause';
 import type { App, Release } from '../../protocol';
-import { withDatabase } from '../apps/databaseValues';
-import { printerOf } from '../apps/hideOutput';
-import { scaleWithoutPause } from '../apps/pause';
+import { withDatabase } from '../apps/values/databaseValues';
+import { printerOf } from '../apps/values/hideOutput';
+import { scaleWithoutPause } from '../apps/releases/pause';
 import { readTroubles } from '../cluster/peers';
 import { settingsOf } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';

@@ -1,6 +1,6 @@
 /** The last requests to an app that have failed at this node's router. They are kept only in memory, because a path may hold a token. */
 import * as v from 'valibot';
-import { FAILURE_WINDOW_MS } from '../../core/model/traffic';
+import { FAILURE_WINDOW_MS } from '../../core/model/apps/traffic';
 import { RequestKey } from '../router/goodAnswers';
 
 const MAX_KEPT = { all: 100, ofPath: 3 } as const;

@@ -8,7 +8,7 @@ import { MB } from '../../core/model/measures';
 import { readIfPresent, replaceFile } from '../system/files';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { describeProcess, LABEL, listContainers, type ListedContainer } from '../docker/containers';
-import { TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/traffic';
+import { TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/apps/traffic';
 import { logTime } from '../../core/parse/appLog';
 import { LOG_TIME, readContainerLog, UnreadableLogError } from '../docker/containerLog';
 import { TRAFFIC_FOLDER, type TrafficStore } from './trafficStore';

@@ -6,7 +6,7 @@
 import { appendFileSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { LIMITS } from '../../protocol/rules';
 import { HOUR, MB } from '../../core/model/measures';
-import type { AppLogLine } from '../../core/model/traffic';
+import type { AppLogLine } from '../../core/model/apps/traffic';
 import { STDERR_MARK } from '../../core/parse/searchLog';
 import type { LogGaps } from './logGaps';
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import * as v from 'valibot';
-import type { LogGap, LogPeriod } from '../../core/model/traffic';
+import type { LogGap, LogPeriod } from '../../core/model/apps/traffic';
 import { Gaps } from '../../protocol/traffic';
 import { MINUTE } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';

@@ -3,7 +3,7 @@
 import { closeSync, constants, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { listFolder } from '../system/files';
 import { DAY, MINUTE } from '../system/timing';
-import { type Steps, VITALS } from '../../core/model/traffic';
+import { type Steps, VITALS } from '../../core/model/apps/traffic';
 
 const MINUTES_A_DAY = DAY / MINUTE;
 const FILE_NAME = /^([\d-]{10})\.minutes$/;

@@ -3,7 +3,7 @@
 import { MINUTE } from '../system/timing';
 import type { AppRecord } from '../cluster/appRecord';
 import type { Peers, RecentSummary } from '../cluster/peers';
-import { FAILURE_WINDOW_MS, sumOfSteps, type RequestFailures } from '../../core/model/traffic';
+import { FAILURE_WINDOW_MS, sumOfSteps, type RequestFailures } from '../../core/model/apps/traffic';
 import type { RequestCounts } from '../router/counting';
 
 const MIN_FAILED = 10;

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import * as v from 'valibot';
-import { countMatches, type FoundLine, type LogFilter, type LogGap } from '../../core/model/traffic';
+import { countMatches, type FoundLine, type LogFilter, type LogGap } from '../../core/model/apps/traffic';
 import { logTime, parseLogLine } from '../../core/parse/appLog';
 import { searchLog } from '../../core/parse/searchLog';
 import { Gaps } from '../../protocol/traffic';

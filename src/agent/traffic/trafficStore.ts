@@ -8,7 +8,7 @@ import { now } from '../system/timing';
 import type { ClusterView } from '../cluster/clusterView';
 import type { AppRecord } from '../cluster/appRecord';
 import { isUnderstood } from '../cluster/state';
-import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine, type LogGap } from '../../core/model/traffic';
+import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine, type LogGap } from '../../core/model/apps/traffic';
 import type { RecentSummary } from '../cluster/peers';
 import { type RequestCounts, FAILURE_LINES } from '../router/counting';
 import { FailedRequests } from './failedRequests';

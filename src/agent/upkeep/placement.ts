@@ -3,7 +3,7 @@
  * paused, gets a twin elsewhere for each web process, and is drained when the twins run.
  */
 import type { Agent } from '../apps/agent';
-import type { Service, Task } from '../apps/services';
+import type { Service, Task } from '../apps/containers/services';
 import { HELD_LABEL, updateNode, type SwarmMember } from '../cluster/members';
 import type { AppRecord } from '../cluster/appRecord';
 import { updateTurn, type TurnRecord } from '../cluster/turnRecord';

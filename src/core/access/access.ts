@@ -2,10 +2,10 @@ import * as v from 'valibot';
 import type { OperatorParts } from '../operations/operatorParts';
 import { readMemberStatus } from '../provision/memberStatus';
 import { compareOwner, wrongOwner } from '../provision/owner';
-import { computerNameProblem, toComputerName } from '../model/access';
+import { computerNameProblem, toComputerName } from '../model/cluster/access';
 import { ClusterError, ignoring, invalidInput, messageOf } from '../model/errors';
-import { journalSchema, type Journal } from '../model/journal';
-import { fromStoredNames, toStoredNames } from '../model/storedNames';
+import { journalSchema, type Journal } from '../model/cluster/journal';
+import { fromStoredNames, toStoredNames } from '../model/cluster/storedNames';
 import {
   adminSecret,
   backupPassphraseSecret,
@@ -16,10 +16,10 @@ import {
   pushKeySecret,
   registryLoginsSecret,
   tokenSecret,
-} from '../model/secretKeys';
-import type { ClusterSnapshot } from '../model/snapshot';
-import { isPublic, createsMachines, needsToken } from '../model/providers';
-import { clusterName } from '../model/names';
+} from '../model/cluster/secretKeys';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
+import { isPublic, createsMachines, needsToken } from '../model/providers/providers';
+import { clusterName } from '../model/cluster/names';
 import { parseJson } from '../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { findPassphrase, importPassphrase } from './backupPassphrase';

@@ -1,6 +1,6 @@
 /** Another computer can change the passphrase of the backups. So the cluster decides, and this computer keeps a copy for when it is lost. */
 import { messageOf } from '../model/errors';
-import { backupPassphraseSecret, backupPassphraseTimeSecret } from '../model/secretKeys';
+import { backupPassphraseSecret, backupPassphraseTimeSecret } from '../model/cluster/secretKeys';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { SecretStore } from '../ports/host';
 

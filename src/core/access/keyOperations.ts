@@ -1,7 +1,7 @@
-import { LAST_KEY, NO_KEYS, type ListedKey } from '../model/access';
+import { LAST_KEY, NO_KEYS, type ListedKey } from '../model/cluster/access';
 import { commandFailed, invalidInput, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import type { OperatorParts } from '../operations/operatorParts';
 import { readListedKeys } from '../operations/listedKeys';
 import { rosterStoreOf } from '../operations/reconcile';

@@ -1,8 +1,8 @@
 /** Gives computers and access files keys of their own. No key is used before the nodes have shown that they accept it. */
-import type { AccessKey } from '../model/access';
+import type { AccessKey } from '../model/cluster/access';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import { privateKeySecret } from '../model/secretKeys';
+import { privateKeySecret } from '../model/cluster/secretKeys';
 import { publicKeyOf } from '../operations/listedKeys';
 import { waitFor } from '../steps/poll';
 import type { RosterStore } from '../ports/access';

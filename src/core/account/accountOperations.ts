@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Billed } from '../model/requests';
-import type { ProviderName } from '../model/providers';
+import type { Billed } from '../model/cluster/requests';
+import type { ProviderName } from '../model/providers/providers';
 import { listBilled } from './billed';
 import type { UnknownClusters } from './unknownClusters';
 

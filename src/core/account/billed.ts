@@ -1,6 +1,6 @@
-import { clusterIdOfTag } from '../model/names';
-import type { Billed } from '../model/requests';
-import type { Journal } from '../model/journal';
+import { clusterIdOfTag } from '../model/cluster/names';
+import type { Billed } from '../model/cluster/requests';
+import type { Journal } from '../model/cluster/journal';
 import type { Cloud } from '../ports/cloud';
 import { instanceIds, readByTagAndIds } from '../provision/readMachines';
 

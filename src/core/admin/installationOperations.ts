@@ -1,9 +1,9 @@
 import { refuseStoppedSetup } from '../operations/finishedSetup';
 import type { Operation } from '../operations/operationRunner';
 import type { OperatorParts } from '../operations/operatorParts';
-import { GUIDE_STEPS } from '../model/guideSteps';
-import { required } from '../model/abilities';
-import type { OperationContext, PlatformVerb } from '../model/requests';
+import { GUIDE_STEPS } from '../model/cluster/guideSteps';
+import { required } from '../model/cluster/abilities';
+import type { OperationContext, PlatformVerb } from '../model/cluster/requests';
 import { PLATFORM_COMMANDS } from '../steps/tryAgain';
 import type { Run } from '../ports/step';
 import { orderSteps } from './remainingSteps';

@@ -1,5 +1,5 @@
-import type { ClusterSpec } from '../model/cluster';
-import { GUIDE_STEPS, type GuideStepId } from '../model/guideSteps';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import { GUIDE_STEPS, type GuideStepId } from '../model/cluster/guideSteps';
 import { forgetFailedResume } from '../operations/finishedSetup';
 import type { Platform } from '../ports/platform';
 import { unverified, type Step } from '../ports/step';

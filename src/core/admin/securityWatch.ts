@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../operations/operatorParts';
 import { ClusterError } from '../model/errors';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { withNode } from '../ssh/nodes';
 import { ClusterFiles } from '../steps/clusterFiles';
 import type { Disposable } from '../ports/host';

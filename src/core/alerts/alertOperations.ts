@@ -1,7 +1,7 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { alertSettingsProblem, type AlertSettings } from '../model/alerts';
-import { refuse } from '../model/appRules';
-import type { OperationContext } from '../model/requests';
+import { alertSettingsProblem, type AlertSettings } from '../model/cluster/alerts';
+import { refuse } from '../model/apps/appRules';
+import type { OperationContext } from '../model/cluster/requests';
 
 /** The addresses of the webhook and the heartbeat are stored only in the cluster, and can't be read back. */
 export type AlertOperations = ReturnType<typeof createAlertOperations>;

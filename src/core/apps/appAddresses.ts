@@ -1,11 +1,11 @@
 import type { Duplex } from 'node:stream';
-import { hasAbility, required } from '../model/abilities';
-import type { AppDetails } from '../model/apps';
-import { clusterTag } from '../model/cluster';
-import { addressOfHost } from '../model/https';
+import { hasAbility, required } from '../model/cluster/abilities';
+import type { AppDetails } from '../model/cluster/apps';
+import { clusterTag } from '../model/cluster/cluster';
+import { addressOfHost } from '../model/apps/https';
 import { ClusterError } from '../model/errors';
-import { nodesWithRouter } from '../model/router';
-import { findSiteHost, localHost } from '../model/names';
+import { nodesWithRouter } from '../model/cluster/router';
+import { findSiteHost, localHost } from '../model/cluster/names';
 import { HTTP_PORT } from '../model/network';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { PlatformRun } from '../ports/platform';

@@ -1,14 +1,14 @@
-import { required } from '../model/abilities';
+import { required } from '../model/cluster/abilities';
 import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
-import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
-import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/appSettings';
-import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
+import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/apps/appRules';
+import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/apps/appSettings';
+import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/cluster/apps';
 import type { OperatorParts } from '../operations/operatorParts';
 import { withReplies } from '../operations/withReplies';
 import type { Disposable } from '../ports/host';
 import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/apps';
 import { unverified, type Run } from '../ports/step';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import { realTime } from '../watch/pollInterval';
 import type { AppAddresses } from './appAddresses';
 import { createAppReads } from './appReads';
@@ -16,10 +16,10 @@ import { AppWatch } from './appWatch';
 import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
-import type { JobResult } from '../model/jobs';
-import type { ConfigOptions, ReleaseOptions } from '../model/releaseCommands';
-import type { LogFilter, FoundLines } from '../model/traffic';
-import type { DiskLoss, ProcessChange } from '../model/diskLoss';
+import type { JobResult } from '../model/apps/jobs';
+import type { ConfigOptions, ReleaseOptions } from '../model/deploys/releaseCommands';
+import type { LogFilter, FoundLines } from '../model/apps/traffic';
+import type { DiskLoss, ProcessChange } from '../model/cluster/diskLoss';
 import { findDiskLoss, guardData } from '../operations/dataGuard';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */

@@ -1,13 +1,13 @@
 import pLimit from 'p-limit';
-import { hasPlatform, type App, type AppDetails, type ClusterApps } from '../model/apps';
+import { hasPlatform, type App, type AppDetails, type ClusterApps } from '../model/cluster/apps';
 import { ClusterError, isCancelled } from '../model/errors';
-import { findPlainValues, secureHostsOf } from '../model/https';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { findPlainValues, secureHostsOf } from '../model/apps/https';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
 import { localPortOf } from './appAddresses';
-import { processName } from '../model/processes';
+import { processName } from '../model/apps/processes';
 
 /** One small request to each cluster. */
 const INTERVAL_MS = 10_000;

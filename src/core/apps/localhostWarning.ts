@@ -1,4 +1,4 @@
-import type { ConfigChanges } from '../model/apps';
+import type { ConfigChanges } from '../model/cluster/apps';
 import { joinNames } from '../model/format';
 
 const MAX_NAMED = 5;

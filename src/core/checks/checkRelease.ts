@@ -1,4 +1,4 @@
-import { LOOK_MS, withoutDismissed, type AppWarning } from '../model/checks';
+import { LOOK_MS, withoutDismissed, type AppWarning } from '../model/apps/checks';
 import type { DeployContext } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
 

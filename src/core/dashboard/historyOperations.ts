@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { ClusterError } from '../model/errors';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { OperatorParts } from '../operations/operatorParts';
 import { acquireLock } from '../steps/lock';
 import { realTime, type UserTime } from '../watch/pollInterval';

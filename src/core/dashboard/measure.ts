@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
-import { HEALTH_CHECK_PATH, isKnownToRouter, isRouter } from '../model/router';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { HEALTH_CHECK_PATH, isKnownToRouter, isRouter } from '../model/cluster/router';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { requestStatus, type Page } from '../ssh/readStatus';
 import type { Provider } from '../ports/provider';
 

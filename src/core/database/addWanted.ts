@@ -1,6 +1,6 @@
-import type { AppBeforeDatabase } from '../model/database';
-import { furtherNameOf } from '../model/databaseNames';
-import type { OperationContext } from '../model/requests';
+import type { AppBeforeDatabase } from '../model/data/database';
+import { furtherNameOf } from '../model/data/databaseNames';
+import type { OperationContext } from '../model/cluster/requests';
 import type { DatabaseOperations, DatabasePlan } from './databaseOperations';
 
 /** Adds these databases of `plan`. The user has agreed to the data that they inherit, and to the values that they replace. */

@@ -1,7 +1,7 @@
 import type { DataKeeper } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
-import { required } from '../model/abilities';
-import { refuse } from '../model/appRules';
+import { required } from '../model/cluster/abilities';
+import { refuse } from '../model/apps/appRules';
 import {
   addDatabaseProblem,
   describeDataAtRisk,
@@ -9,11 +9,11 @@ import {
   type AppBeforeDatabase,
   type DatabaseSnapshot,
   type UrlScheme,
-} from '../model/database';
-import { appOfDatabase, databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
+} from '../model/data/database';
+import { appOfDatabase, databaseIdOf, furtherNamesProblem, variableOf } from '../model/data/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
-import type { OperationContext } from '../model/requests';
-import { isBilled } from '../model/providers';
+import type { OperationContext } from '../model/cluster/requests';
+import { isBilled } from '../model/providers/providers';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 import type { Databases } from '../ports/database';
 import type { Disposable } from '../ports/host';

@@ -1,4 +1,4 @@
-import type { AppRules } from '../model/appRules';
+import type { AppRules } from '../model/apps/appRules';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DeployContext, DeploySource } from '../ports/apps';
 import type { Deployed } from './release/appDeploy';
@@ -18,9 +18,9 @@ import { readDrafts } from './flow/draft/readDrafts';
 import { readEnvValues } from './env/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
-import type { WindowsScripts } from '../model/deployFailure';
-import { APP_FILE } from '../model/appFile';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { WindowsScripts } from '../model/deploys/deployFailure';
+import { APP_FILE } from '../model/apps/appFile';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/draft/draftOfRunning';

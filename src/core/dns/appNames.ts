@@ -1,6 +1,6 @@
-import { isWithin, type DomainRecord } from '../model/dns';
+import { isWithin, type DomainRecord } from '../model/providers/dns';
 import { joinNames } from '../model/format';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import type { PlatformApps } from '../ports/apps';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';

@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { holderOf, readReservedIp } from '../reservedIp/readReservedIp';
 import type { Remedy } from '../model/errors';
-import { localHost } from '../model/names';
+import { localHost } from '../model/cluster/names';
 import { HTTP_PORT } from '../model/network';
-import { describeMoving } from '../model/reservedIp';
-import { HEALTH_CHECK_PATH } from '../model/router';
+import { describeMoving } from '../model/cluster/reservedIp';
+import { HEALTH_CHECK_PATH } from '../model/cluster/router';
 import { hasOpenedPorts } from '../provision/firewall';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName, type DnsChoice } from './appNames';
-import { WHEN_A_NODE_DIES } from '../model/servers';
-import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/providers';
+import { WHEN_A_NODE_DIES } from '../model/providers/servers';
+import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/providers/providers';
 
 /** A server to which the platform's names point. */
 export interface DnsServer {

@@ -1,16 +1,16 @@
 import { once } from 'node:events';
 import { ClusterError, isCancelled } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import { runPlan } from '../steps/runPlan';
 import type { Run } from '../ports/step';
 import type { Disposable } from '../ports/host';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
-import { selfMovingAddress } from '../model/reservedIp';
-import { isRouter, isStarted } from '../model/router';
+import { selfMovingAddress } from '../model/cluster/reservedIp';
+import { isRouter, isStarted } from '../model/cluster/router';
 import { managedDomain } from '../provision/dnsRecords/syncRecords';
 
 /** Long enough for a router to restart. Both pauses are measured on the provider's clock. */

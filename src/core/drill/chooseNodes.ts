@@ -1,7 +1,7 @@
 import { invalidInput, notFound } from '../model/errors';
 import { chooseRedis } from './redisWriter';
-import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
-import { unitWords } from '../model/units';
+import type { ClusterSnapshot, NodeSnapshot } from '../model/cluster/snapshot';
+import { unitWords } from '../model/cluster/units';
 import type { DrillSupport } from '../ports/platform';
 import type { DrillApp, DrillUnit } from './drillUnit';
 

@@ -1,12 +1,12 @@
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import type { Speed } from '../ports/provider';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf, evaluateSamples, recoveryMs, type Availability } from './samples';
 import { lostUnits } from './moves';
 import { renderReport } from './renderReport';
-import { outageWords, type OutageWords } from '../model/outage';
-import { isBilled } from '../model/providers';
+import { outageWords, type OutageWords } from '../model/providers/outage';
+import { isBilled } from '../model/providers/providers';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 /** A gap is never rounded to nothing. */

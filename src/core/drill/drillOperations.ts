@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DnsOperations } from '../dns/dnsOperations';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import type { DrillReport } from './drillReport';
 import { ensureAllowed, prepareDrill, type DrillPlan, type DrillRequest } from './prepareDrill';
 import { DrillRecords } from './recordDrill';

@@ -1,10 +1,10 @@
-import { WEB_TYPES } from '../model/apps';
+import { WEB_TYPES } from '../model/cluster/apps';
 import { notFound } from '../model/errors';
 import { joinNames } from '../model/format';
-import { isRouter } from '../model/router';
-import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../model/snapshot';
-import { isRunning } from '../model/units';
-import { isPlaced, publicProcessName, type Process } from '../model/processes';
+import { isRouter } from '../model/cluster/router';
+import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../model/cluster/snapshot';
+import { isRunning } from '../model/cluster/units';
+import { isPlaced, publicProcessName, type Process } from '../model/apps/processes';
 
 /** A part of the platform or a process of an app, on its node. */
 export interface DrillUnit {

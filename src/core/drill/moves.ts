@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { DrillUnit } from './drillUnit';
 
 export interface Placement {

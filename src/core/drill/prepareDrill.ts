@@ -4,9 +4,9 @@ import { chooseRedis } from './redisWriter';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { ClusterError, invalidInput } from '../model/errors';
 import { failureTolerance } from '../model/quorum';
-import type { PowerOffForecast } from '../model/requests';
-import { nodesWithRouter } from '../model/router';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { PowerOffForecast } from '../model/cluster/requests';
+import { nodesWithRouter } from '../model/cluster/router';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { domainOf, readDomain } from '../ssh/readDomain';
 import type { PlatformRun, StoredDataState } from '../ports/platform';
 import type { Run } from '../ports/step';
@@ -15,7 +15,7 @@ import { chooseApp, findApps, toDrillUnits } from './drillUnit';
 import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from './moves';
 import { describeAddresses, hostOf, lookUp, type VisitedName } from './visitor';
 import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
-import type { DatabaseSnapshot } from '../model/database';
+import type { DatabaseSnapshot } from '../model/data/database';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {

@@ -1,4 +1,4 @@
-import { isNearlyFull, type RedisSnapshot } from '../model/redis';
+import { isNearlyFull, type RedisSnapshot } from '../model/data/redis';
 import type { PlatformRun } from '../ports/platform';
 import { RowWriter } from './rowWriter';
 

@@ -10,9 +10,9 @@ import { formatDuration } from '../model/format';
 import { describeReservedIpMove } from './reservedIpMove';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS, hostOf } from './visitor';
-import { unitWords, withoutSuffix } from '../model/units';
-import type { OutageWords } from '../model/outage';
-import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/providers';
+import { unitWords, withoutSuffix } from '../model/cluster/units';
+import type { OutageWords } from '../model/providers/outage';
+import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/providers/providers';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;

@@ -1,10 +1,10 @@
-import type { OutageWords } from '../model/outage';
+import type { OutageWords } from '../model/providers/outage';
 import type { DrillMeasurement } from './measurement';
 import type { MeasuredWrites } from './rowWriter';
 import { partsOf, type Availability, type Span } from './samples';
 import type { DrillReport } from './drillReport';
 import { formatDuration } from '../model/format';
-import { withoutSuffix } from '../model/units';
+import { withoutSuffix } from '../model/cluster/units';
 
 interface Input {
   readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;

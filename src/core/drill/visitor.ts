@@ -1,8 +1,8 @@
-import { TTL_SECONDS } from '../model/dns';
+import { TTL_SECONDS } from '../model/providers/dns';
 import { isRefused } from '../model/errors';
 import { joinNames } from '../model/format';
-import { describeMoving } from '../model/reservedIp';
-import type { ReservedIpSnapshot } from '../model/snapshot';
+import { describeMoving } from '../model/cluster/reservedIp';
+import type { ReservedIpSnapshot } from '../model/cluster/snapshot';
 import type { Run } from '../ports/step';
 import { readStatus } from '../ssh/readStatus';
 import type { Miss } from './samples';

@@ -1,5 +1,5 @@
-import { HEALTH_CHECK_PATH, nodesWithRouter } from '../model/router';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { HEALTH_CHECK_PATH, nodesWithRouter } from '../model/cluster/router';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { readStatus, type PageRequest } from '../ssh/readStatus';
 import type { Provider } from '../ports/provider';
 import type { AdaptiveTimeout } from './adaptiveTimeout';

@@ -1,6 +1,6 @@
-import { refuse } from '../model/appRules';
-import type { OperationContext } from '../model/requests';
-import { folderBucketProblem, folderPathProblem } from '../model/folders';
+import { refuse } from '../model/apps/appRules';
+import type { OperationContext } from '../model/cluster/requests';
+import { folderBucketProblem, folderPathProblem } from '../model/data/folders';
 import { AppNotes, type DataKeeper } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { AddedFolder, FolderRequest, SharedFolders } from '../ports/folders';

@@ -1,7 +1,7 @@
-import { clusterTag } from '../model/cluster';
+import { clusterTag } from '../model/cluster/cluster';
 import { invalidInput, notFound } from '../model/errors';
-import { wildcardDomain } from '../model/names';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { wildcardDomain } from '../model/cluster/names';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { GitServer } from '../ports/apps';
 import type { Run } from '../ports/step';
 import { onEachNode } from '../ssh/nodes';

@@ -1,4 +1,4 @@
-import { isSecretName } from '../model/buildValues';
+import { isSecretName } from '../model/apps/buildValues';
 import { hideCredentials } from './hideInCause';
 import type { NamedValue } from './hideValues';
 

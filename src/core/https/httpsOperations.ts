@@ -1,12 +1,12 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { required } from '../model/abilities';
+import { required } from '../model/cluster/abilities';
 import { isPortOpen } from '../provision/portCheck';
-import { refuse } from '../model/appRules';
+import { refuse } from '../model/apps/appRules';
 import { invalidInput } from '../model/errors';
-import { findPlainValues, secureHostsOf } from '../model/https';
-import { hasLocalHttps } from '../model/names';
+import { findPlainValues, secureHostsOf } from '../model/apps/https';
+import { hasLocalHttps } from '../model/cluster/names';
 import { HTTPS_PORT } from '../model/network';
-import { isPublic, hasHostFirewall } from '../model/providers';
+import { isPublic, hasHostFirewall } from '../model/providers/providers';
 import type { Authority, Https } from '../ports/apps';
 import type { Run } from '../ports/step';
 

@@ -1,8 +1,8 @@
 import type { DeployOperations } from '../deploy/deployOperations';
 import type { DrillOperations } from '../drill/drillOperations';
-import type { ClusterSpec } from '../model/cluster';
-import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperationContext } from '../model/requests';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
+import type { OperationContext } from '../model/cluster/requests';
 import { findBroken, followClusters, NO_PROGRESS, withBroken, type LessonStep } from './reachedSteps';
 import { StartOver, type StartOverParts } from './startOver';
 

@@ -3,12 +3,12 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { invalidInput } from '../model/errors';
-import { journalSchema } from '../model/journal';
-import type { OperationContext } from '../model/requests';
-import type { ClusterSnapshot } from '../model/snapshot';
-import { type ProviderName, isDisposable, machineWord } from '../model/providers';
+import { journalSchema } from '../model/cluster/journal';
+import type { OperationContext } from '../model/cluster/requests';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
+import { type ProviderName, isDisposable, machineWord } from '../model/providers/providers';
 import { removeFile, writeFileAtomically } from '../steps/atomicFile';
 
 /** Destroying the old cluster takes about this fraction of the time. */

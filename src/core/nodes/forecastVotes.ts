@@ -1,6 +1,6 @@
 import { describeMajority, quorumSize } from '../model/quorum';
 import { ClusterError } from '../model/errors';
-import type { NodeChange } from '../model/journal';
+import type { NodeChange } from '../model/cluster/journal';
 import type { ChangeVotes } from '../ports/nodes';
 import type { Run } from '../ports/step';
 

@@ -1,9 +1,9 @@
-import { describeCatchingUp, type DatabaseSnapshot } from '../model/database';
+import { describeCatchingUp, type DatabaseSnapshot } from '../model/data/database';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
-import { describeRedisCopies, spareCopies, type RedisSnapshot } from '../model/redis';
-import type { PowerOffForecast } from '../model/requests';
+import { describeRedisCopies, spareCopies, type RedisSnapshot } from '../model/data/redis';
+import type { PowerOffForecast } from '../model/cluster/requests';
 import type { MemberStatus } from '../provision/memberStatus';
 
 /**

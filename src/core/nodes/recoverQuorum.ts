@@ -1,7 +1,7 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
-import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperationContext } from '../model/requests';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
+import type { OperationContext } from '../model/cluster/requests';
 import { canReturn, findQuorumLoss, lostData, wouldSaveData, type QuorumLoss } from './quorumLoss';
 import { recoverPlan, refuseRecovery } from './recoverSteps';
 

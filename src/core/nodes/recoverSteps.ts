@@ -1,7 +1,7 @@
 import { ensureSameAccount } from '../provision/account';
 import { readMemberStatus } from '../provision/memberStatus';
 import { ClusterError, invalidInput, notFound } from '../model/errors';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import { ENOUGH_NODES } from '../model/quorum';
 import type { Platform } from '../ports/platform';
 import { record, type Run, type Step } from '../ports/step';

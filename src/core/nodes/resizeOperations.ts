@@ -1,12 +1,12 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { redisNodeMb } from '../model/redis';
-import { sizesIn, type Size } from '../model/cloud';
-import { DATABASE_NODE_MB } from '../model/database';
+import { redisNodeMb } from '../model/data/redis';
+import { sizesIn, type Size } from '../model/providers/cloud';
+import { DATABASE_NODE_MB } from '../model/data/database';
 import { invalidInput } from '../model/errors';
 import { formatMb, joinNames } from '../model/format';
-import { machineWord } from '../model/providers';
-import type { OperationContext } from '../model/requests';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { machineWord } from '../model/providers/providers';
+import type { OperationContext } from '../model/cluster/requests';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { runPlan } from '../steps/runPlan';
 import { RESIZE_COMMAND } from '../steps/tryAgain';
 import { untilDestroyed } from '../steps/runningOperations';

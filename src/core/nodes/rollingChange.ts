@@ -1,10 +1,10 @@
 /** The rules for work that takes the nodes down one at a time: Update Nodes and Resize Nodes. */
-import { required } from '../model/abilities';
+import { required } from '../model/cluster/abilities';
 import type { MemberStatus } from '../provision/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from './powerForecast';
-import { describeUnfinished } from '../model/describeChange';
+import { describeUnfinished } from '../model/cluster/describeChange';
 import { ClusterError } from '../model/errors';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import type { NodeUpdates } from '../ports/nodes';
 import type { Platform } from '../ports/platform';
 

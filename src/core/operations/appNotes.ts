@@ -1,9 +1,9 @@
 /** What Destroy Cluster must know about the data of apps. */
 import path from 'node:path';
 import * as v from 'valibot';
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { messageOf } from '../model/errors';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import { ClusterFiles } from '../steps/clusterFiles';
 import type { OperatorParts } from './operatorParts';
 

@@ -1,5 +1,5 @@
-import { missingAbility } from '../model/abilities';
-import type { OperationContext } from '../model/requests';
+import { missingAbility } from '../model/cluster/abilities';
+import type { OperationContext } from '../model/cluster/requests';
 import type { PlainRequests } from '../ports/plainRequests';
 import type { OperatorParts } from './operatorParts';
 

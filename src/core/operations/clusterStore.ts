@@ -1,12 +1,12 @@
 import { watch, type FSWatcher } from 'node:fs';
 import { shownState } from '../provision/partlyDeleted';
-import type { ClusterSpec } from '../model/cluster';
-import { describeWork, type Work } from '../model/access';
-import { unfinishedChange } from '../model/describeChange';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import { describeWork, type Work } from '../model/cluster/access';
+import { unfinishedChange } from '../model/cluster/describeChange';
 import { ClusterError, messageOf } from '../model/errors';
-import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
-import { type ProviderName, DEFAULT_VENDOR } from '../model/providers';
-import { clusterName } from '../model/names';
+import { clusterNodes, stepSnapshots, type Journal } from '../model/cluster/journal';
+import { type ProviderName, DEFAULT_VENDOR } from '../model/providers/providers';
+import { clusterName } from '../model/cluster/names';
 import { endpointOf } from '../ssh/nodes';
 import { JournalFile, JournalFolder } from '../steps/journalFile';
 import { lockedFor, type Activity } from '../steps/lock';

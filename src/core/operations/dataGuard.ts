@@ -1,9 +1,9 @@
 /** The one check before every change that replaces or stops processes, because the files on their own disks go with them. */
-import type { App } from '../model/apps';
-import { LOOK_MS, unchecked, type AppWarning } from '../model/checks';
-import { lossOf, type DiskLoss, type ProcessChange } from '../model/diskLoss';
+import type { App } from '../model/cluster/apps';
+import { LOOK_MS, unchecked, type AppWarning } from '../model/apps/checks';
+import { lossOf, type DiskLoss, type ProcessChange } from '../model/cluster/diskLoss';
 import { ClusterError } from '../model/errors';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import type { PlatformRun } from '../ports/platform';
 
 /** A change to what the app has already replaces no process. */

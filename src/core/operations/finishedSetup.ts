@@ -1,6 +1,6 @@
 import { invalidInput } from '../model/errors';
-import type { Journal } from '../model/journal';
-import { clusterName } from '../model/names';
+import type { Journal } from '../model/cluster/journal';
+import { clusterName } from '../model/cluster/names';
 import { record, type Run } from '../ports/step';
 
 type Shown = Pick<Journal, 'steps' | 'problem'>;

@@ -1,9 +1,9 @@
 import { hasFinished } from './finishedSetup';
-import { isSameRecord } from '../model/dns';
+import { isSameRecord } from '../model/providers/dns';
 import { type ClusterError, invalidInput } from '../model/errors';
-import type { Journal, JournalNode } from '../model/journal';
-import { machineWord } from '../model/providers';
-import { clusterName } from '../model/names';
+import type { Journal, JournalNode } from '../model/cluster/journal';
+import { machineWord } from '../model/providers/providers';
+import { clusterName } from '../model/cluster/names';
 
 /** What the account and the nodes show. */
 export interface Evidence {

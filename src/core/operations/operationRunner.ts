@@ -1,11 +1,11 @@
 import type { ClusterStore } from './clusterStore';
-import { required, type Ability } from '../model/abilities';
+import { required, type Ability } from '../model/cluster/abilities';
 import { ClusterError, type Remedy, type RetryCommand } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
 import { ensureQuorum, explainFailure, outdatedRecords } from '../provision/explain';
-import type { ClusterSpec } from '../model/cluster';
-import type { OperationContext } from '../model/requests';
-import type { ProviderName } from '../model/providers';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { OperationContext } from '../model/cluster/requests';
+import type { ProviderName } from '../model/providers/providers';
 import type { Activity } from '../steps/lock';
 import type { RunningOperations } from '../steps/runningOperations';
 import { runPlan } from '../steps/runPlan';
@@ -13,7 +13,7 @@ import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } fr
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Platform, PlatformRun } from '../ports/platform';
-import type { Work } from '../model/access';
+import type { Work } from '../model/cluster/access';
 import { RosterSync } from './rosterSync';
 import { withLease } from './withLease';
 

@@ -1,5 +1,5 @@
 import { messageOf } from '../model/errors';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import type { RunningOperations } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 import type { RosterView } from '../ports/access';

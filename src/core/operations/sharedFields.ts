@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { invalidInput } from '../model/errors';
-import { journalSchema, type Journal } from '../model/journal';
+import { journalSchema, type Journal } from '../model/cluster/journal';
 import { parseJson } from '../parse/reply';
 
 /** The fields of the journal that are the same on all computers. The others describe one computer's own work. */

@@ -1,5 +1,5 @@
 /** The form in which a platform can hand an app's log to core, so that core knows the process and the release of each line. */
-import type { AppLogLine } from '../model/traffic';
+import type { AppLogLine } from '../model/apps/traffic';
 
 export const formatLogLine = ({ time, process, version, text }: AppLogLine): string =>
   `${time.slice(0, 19)}Z ${process} v${version}: ${text}`;

@@ -1,4 +1,4 @@
-import type { Commit } from '../model/commit';
+import type { Commit } from '../model/deploys/commit';
 
 /** Reads the output of `git cat-file commit`. Unlike `git log`, it names the parent in a shallow clone too. */
 export function parseCommit(id: string, text: string): Commit {

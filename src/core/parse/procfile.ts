@@ -1,4 +1,4 @@
-import { splitCommand } from '../model/appSettings';
+import { splitCommand } from '../model/apps/appSettings';
 
 const MAX_TYPES = 100;
 

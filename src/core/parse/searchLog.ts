@@ -1,6 +1,6 @@
 /** Finds a text in a log as its document shows it: without colours, and with times in whole seconds. */
 import { SECOND } from '../model/measures';
-import type { AppLogLine, FoundLine } from '../model/traffic';
+import type { AppLogLine, FoundLine } from '../model/apps/traffic';
 import { formatLogLine, parseLogLine } from './appLog';
 import { withoutControls } from './printable';
 import { continues, isFrame } from './stackTrace';

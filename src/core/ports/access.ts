@@ -1,4 +1,4 @@
-import type { AccessKey, Work } from '../model/access';
+import type { AccessKey, Work } from '../model/cluster/access';
 import type { NodeConnection } from './nodeConnection';
 import type { Run } from './step';
 

@@ -1,8 +1,8 @@
 import type { Run, Step } from './step';
-import type { ClusterSpec } from '../model/cluster';
-import type { GuideStepId } from '../model/guideSteps';
-import type { PlatformVerb } from '../model/requests';
-import type { RegistrationMode } from '../model/credentials';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { GuideStepId } from '../model/cluster/guideSteps';
+import type { PlatformVerb } from '../model/cluster/requests';
+import type { RegistrationMode } from '../model/cluster/credentials';
 
 export interface SettingValues {
   readonly domain?: string;

@@ -1,4 +1,4 @@
-import type { AlertSettings } from '../model/alerts';
+import type { AlertSettings } from '../model/cluster/alerts';
 import type { Run } from './step';
 
 /** The nodes report problems to a webhook, without the extension. */

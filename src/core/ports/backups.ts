@@ -1,4 +1,4 @@
-import type { Bucket, TestedDatabase } from '../model/backups';
+import type { Bucket, TestedDatabase } from '../model/data/backups';
 import type { Restores } from './restore';
 import type { Run } from './step';
 

@@ -1,4 +1,4 @@
-import type { AppWarning } from '../model/checks';
+import type { AppWarning } from '../model/apps/checks';
 import type { Run } from './step';
 
 /** Gets the files of a copy one after the other. */

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { AddDatabaseChoices, DatabaseSnapshot } from '../model/database';
+import type { AddDatabaseChoices, DatabaseSnapshot } from '../model/data/database';
 import type { CommandOutput, CommandTerminal } from './apps';
 import type { NodeConnection } from './nodeConnection';
 import type { Run, Step } from './step';

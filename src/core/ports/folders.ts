@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { FolderBucket, FolderEntry } from '../model/folders';
+import type { FolderBucket, FolderEntry } from '../model/data/folders';
 import type { Run } from './step';
 
 export interface FolderRequest {

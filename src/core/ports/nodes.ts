@@ -1,8 +1,8 @@
-import type { Journal, JournalNode, NodeChange } from '../model/journal';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { Journal, JournalNode, NodeChange } from '../model/cluster/journal';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { Run, Step } from './step';
 import type { NodeConnection } from './nodeConnection';
-import type { Misfit } from '../model/misfits';
+import type { Misfit } from '../model/apps/misfits';
 
 export type WantedChange = Pick<NodeChange, 'verb' | 'node'>;
 

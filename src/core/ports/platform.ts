@@ -7,16 +7,16 @@ import type { ReservedIpMover, Membership, NodeUpdates, Recovery, Repairs } from
 import type { RosterStore } from './access';
 import type { Run, Step } from './step';
 import type { UnitWatch } from './units';
-import type { ClusterSpec } from '../model/cluster';
-import type { UnitInstance } from '../model/snapshot';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { UnitInstance } from '../model/cluster/snapshot';
 import type { Databases } from './database';
-import type { Process } from '../model/processes';
+import type { Process } from '../model/apps/processes';
 import type { SharedFolders } from './folders';
 import type { AppChecks } from './checks';
 import type { Alerts } from './alerts';
 import type { Production } from './production';
 import type { PlainRequestSender } from './plainRequests';
-import type { LogFilter, FoundLines } from '../model/traffic';
+import type { LogFilter, FoundLines } from '../model/apps/traffic';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {

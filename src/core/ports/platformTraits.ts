@@ -1,11 +1,11 @@
-import type { Bootstrap, ClusterSpec, PlatformName } from '../model/cluster';
-import type { PlatformPorts } from '../model/exposure';
-import type { UnitNames } from '../model/snapshot';
+import type { Bootstrap, ClusterSpec, PlatformName } from '../model/cluster/cluster';
+import type { PlatformPorts } from '../model/cluster/exposure';
+import type { UnitNames } from '../model/cluster/snapshot';
 import type { NodeConnection } from './nodeConnection';
 import type { Member } from '../model/quorum';
-import type { Image, ImageRef, Size } from '../model/cloud';
+import type { Image, ImageRef, Size } from '../model/providers/cloud';
 import type { Obstacle, Verdict } from '../model/obstacles';
-import type { ProviderName } from '../model/providers';
+import type { ProviderName } from '../model/providers/providers';
 import type { Finding } from './provider';
 import type { ServerSoftware } from './servers';
 

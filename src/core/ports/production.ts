@@ -1,4 +1,4 @@
-import type { ProductionChange } from '../model/production';
+import type { ProductionChange } from '../model/cluster/production';
 import type { Run } from './step';
 
 export interface Production {

@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from 'node:stream';
 import type { PublicKey } from '../model/publicKey';
-import type { History } from '../model/commit';
+import type { History } from '../model/deploys/commit';
 
 /** A folder that is ready to be sent. */
 export interface PackedFolder {

@@ -1,4 +1,4 @@
-import type { AddRedisChoices, RedisSnapshot } from '../model/redis';
+import type { AddRedisChoices, RedisSnapshot } from '../model/data/redis';
 import type { CommandOutput, CommandTerminal } from './apps';
 import type { Databases } from './database';
 import type { Run } from './step';

@@ -1,5 +1,5 @@
 import { ClusterError, type RetryCommand } from '../model/errors';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import { offers, type CloudPart } from './cloud';
 import type { Log, SecretStore } from './host';
 import type { Replies } from './nodeConnection';

@@ -1,7 +1,7 @@
 import type { GenericSchema } from 'valibot';
-import type { ClusterSpec } from '../model/cluster';
-import type { Journal } from '../model/journal';
-import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../model/snapshot';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { Journal } from '../model/cluster/journal';
+import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../model/cluster/snapshot';
 import type { NodeConnection } from './nodeConnection';
 
 /** What a platform has read about its units, as plain JSON. It adds fields of its own. */

@@ -1,9 +1,9 @@
-import { sizesIn, type Region, type Size, type Image } from '../model/cloud';
-import type { ClusterSpec } from '../model/cluster';
-import { formatMoney } from '../model/cost';
+import { sizesIn, type Region, type Size, type Image } from '../model/providers/cloud';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import { formatMoney } from '../model/providers/cost';
 import { formatMb, joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
-import { machineWord } from '../model/providers';
+import { machineWord } from '../model/providers/providers';
 import type { Planning } from '../ports/platformTraits';
 
 /** Nodes read their user data from the metadata service. */

@@ -1,14 +1,14 @@
-import type { Account, Size } from '../model/cloud';
-import type { ClusterSpec } from '../model/cluster';
-import { formatMoney, formatPrice, priceOf } from '../model/cost';
+import type { Account, Size } from '../model/providers/cloud';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import { formatMoney, formatPrice, priceOf } from '../model/providers/cost';
 import { capitalize, formatMb } from '../model/format';
 import { listPorts } from '../model/network';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import type { Obstacle, Verdict } from '../model/obstacles';
-import { nodeName } from '../model/names';
+import { nodeName } from '../model/cluster/names';
 import { describeTeam } from './accountRules';
 import type { PlanTexts } from '../ports/platformTraits';
-import { WHEN_A_NODE_DIES } from '../model/servers';
+import { WHEN_A_NODE_DIES } from '../model/providers/servers';
 import {
   descriptorOf,
   isBilled,
@@ -18,8 +18,8 @@ import {
   vendorWord,
   billingOf,
   machineWord,
-} from '../model/providers';
-import { unassignedCost } from '../model/reservedIp';
+} from '../model/providers/providers';
+import { unassignedCost } from '../model/cluster/reservedIp';
 
 export interface PlanFacts {
   readonly spec: ClusterSpec;

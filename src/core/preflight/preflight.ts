@@ -1,10 +1,10 @@
 import { checkDnsRecords } from '../provision/dnsRecords/checkDnsRecords';
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import { nodeName } from '../model/names';
+import { nodeName } from '../model/cluster/names';
 import { obstacle, warning, type Obstacle, type Verdict } from '../model/obstacles';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import type { Computer, Provider } from '../ports/provider';
 import type { Platform } from '../ports/platform';
 import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';

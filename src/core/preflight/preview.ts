@@ -1,7 +1,7 @@
-import type { ClusterSpec } from '../model/cluster';
-import { priceOf } from '../model/cost';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import { priceOf } from '../model/providers/cost';
 import { listPorts } from '../model/network';
-import type { OperationContext, PlanPreview } from '../model/requests';
+import type { OperationContext, PlanPreview } from '../model/cluster/requests';
 import { offers } from '../ports/cloud';
 import type { Provider } from '../ports/provider';
 import { renderPlanDocument } from './planDocument';

@@ -1,5 +1,5 @@
 import { warning, type Verdict } from '../model/obstacles';
-import { WITHOUT_RESERVED_IP } from '../model/reservedIp';
+import { WITHOUT_RESERVED_IP } from '../model/cluster/reservedIp';
 import type { Survey } from './survey';
 import { evaluate } from './verdict';
 

@@ -1,6 +1,6 @@
-import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../model/cluster';
+import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../model/cluster/cluster';
 import { describeMajority } from '../model/quorum';
-import { domainProblem, parseDomain } from '../model/domain';
+import { domainProblem, parseDomain } from '../model/apps/domain';
 import { obstacle, warning, type Obstacle } from '../model/obstacles';
 import type { Platform } from '../ports/platform';
 

@@ -1,9 +1,9 @@
 import { once, setMaxListeners } from 'node:events';
-import type { DomainRecord } from '../model/dns';
+import type { DomainRecord } from '../model/providers/dns';
 import { ClusterError, timedOut } from '../model/errors';
-import type { Account, Image, Region, Size } from '../model/cloud';
-import type { ClusterSpec } from '../model/cluster';
-import type { OperationContext } from '../model/requests';
+import type { Account, Image, Region, Size } from '../model/providers/cloud';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { OperationContext } from '../model/cluster/requests';
 import type { Finding, Provider } from '../ports/provider';
 import { partOf } from '../ports/cloud';
 import type { Findings, Planning } from '../ports/platformTraits';

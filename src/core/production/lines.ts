@@ -1,11 +1,11 @@
 /** Decides how far each line of "Ready for production" is. There is no I/O here. */
 import type { DnsReport } from '../dns/checkDns';
 import { isAutomaticDomain, type DnsChoice } from '../dns/appNames';
-import { findBackupTrouble, findWithoutRoom } from '../model/backups';
-import type { AccessKey } from '../model/access';
-import type { ProductionLine, ProductionStatus } from '../model/production';
-import { hasAccount } from '../model/providers';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { findBackupTrouble, findWithoutRoom } from '../model/data/backups';
+import type { AccessKey } from '../model/cluster/access';
+import type { ProductionLine, ProductionStatus } from '../model/cluster/production';
+import { hasAccount } from '../model/providers/providers';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 
 export interface ProductionFacts {
   readonly cluster: ClusterSnapshot;

@@ -1,9 +1,9 @@
 import type { ClusterError } from '../model/errors';
-import { clusterTag } from '../model/cluster';
-import type { Account } from '../model/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import type { Account } from '../model/providers/cloud';
 import type { Run } from '../ports/step';
-import { clusterName, firewallName } from '../model/names';
-import { isBilled, machineWord } from '../model/providers';
+import { clusterName, firewallName } from '../model/cluster/names';
+import { isBilled, machineWord } from '../model/providers/providers';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
 import { instanceIds, readMachines } from './readMachines';

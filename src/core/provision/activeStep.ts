@@ -1,7 +1,7 @@
-import type { Machine } from '../model/cloud';
-import type { ClusterSpec } from '../model/cluster';
+import type { Machine } from '../model/providers/cloud';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { timedOut } from '../model/errors';
-import { machineWord, billedNote } from '../model/providers';
+import { machineWord, billedNote } from '../model/providers/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../steps/poll';
 import type { Run, Step } from '../ports/step';

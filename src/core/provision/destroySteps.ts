@@ -1,10 +1,10 @@
-import type { Machine } from '../model/cloud';
-import { clusterTag, type ClusterSpec } from '../model/cluster';
+import type { Machine } from '../model/providers/cloud';
+import { clusterTag, type ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import { machineWord, isBilled, vendorWord } from '../model/providers';
-import { clusterSecrets } from '../model/secretKeys';
-import { formatHourly } from '../model/cost';
+import { machineWord, isBilled, vendorWord } from '../model/providers/providers';
+import { clusterSecrets } from '../model/cluster/secretKeys';
+import { formatHourly } from '../model/providers/cost';
 import { waitFor } from '../steps/poll';
 import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';

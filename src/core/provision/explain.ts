@@ -1,6 +1,6 @@
 import { ClusterError, invalidInput } from '../model/errors';
-import { clusterName } from '../model/names';
-import { hasHostFirewall } from '../model/providers';
+import { clusterName } from '../model/cluster/names';
+import { hasHostFirewall } from '../model/providers/providers';
 import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
 import type { Run } from '../ports/step';
 import { endpointOf } from '../ssh/nodes';

@@ -1,5 +1,5 @@
-import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
+import type { Firewall, FirewallRule, FirewallSpec } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import {
   coversMachine,
@@ -9,11 +9,11 @@ import {
   isInternet,
   isShielded,
   type Exposure,
-} from '../model/exposure';
-import type { Journal } from '../model/journal';
-import { clusterName, firewallName } from '../model/names';
+} from '../model/cluster/exposure';
+import type { Journal } from '../model/cluster/journal';
+import { clusterName, firewallName } from '../model/cluster/names';
 import { SSH_PORT } from '../model/network';
-import { hasHostFirewall, machineWord } from '../model/providers';
+import { hasHostFirewall, machineWord } from '../model/providers/providers';
 import { offers, partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { effect } from './account';

@@ -1,6 +1,6 @@
-import type { Firewall, FirewallRule } from '../model/cloud';
+import type { Firewall, FirewallRule } from '../model/providers/cloud';
 import { ClusterError, invalidInput, notFound } from '../model/errors';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import { listPorts } from '../model/network';
 import { tryAgain } from '../steps/tryAgain';
 import type { Users } from '../ports/admin';

@@ -1,5 +1,5 @@
 import { OWN_HOST_KEYS_MARKER } from '../ssh/keys/firstLogin';
-import { clusterTag } from '../model/cluster';
+import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError, type Remedy } from '../model/errors';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../ssh/nodes';

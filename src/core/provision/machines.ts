@@ -1,7 +1,7 @@
-import { clusterTag } from '../model/cluster';
-import type { Machine } from '../model/cloud';
-import type { JournalNode } from '../model/journal';
-import { machineWord } from '../model/providers';
+import { clusterTag } from '../model/cluster/cluster';
+import type { Machine } from '../model/providers/cloud';
+import type { JournalNode } from '../model/cluster/journal';
+import { machineWord } from '../model/providers/providers';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 import { effect } from './account';

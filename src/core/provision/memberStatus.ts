@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
 import { isJoining, memberOf, quorumSize, type Member } from '../model/quorum';
-import { clusterName } from '../model/names';
+import { clusterName } from '../model/cluster/names';
 import { Stopwatch } from '../steps/stopwatch';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';

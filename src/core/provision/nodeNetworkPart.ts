@@ -1,4 +1,4 @@
-import { clusterTag } from '../model/cluster';
+import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { Part } from '../ports/nodes';

@@ -1,7 +1,7 @@
-import { firewallName } from '../model/names';
-import type { Firewall, FirewallRule } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
-import { coversMachine, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/exposure';
+import { firewallName } from '../model/cluster/names';
+import type { Firewall, FirewallRule } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import { coversMachine, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/cluster/exposure';
 
 export const PRIVATE_RANGE = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 

@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
-import type { Account } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
-import type { Journal } from '../model/journal';
+import type { Account } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import type { Journal } from '../model/cluster/journal';
 import type { Provider } from '../ports/provider';
 
 /** The owner of a cluster according to its journal. */

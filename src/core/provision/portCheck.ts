@@ -1,5 +1,5 @@
 import { SSH_PORT } from '../model/network';
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { offers } from '../ports/cloud';
 import type { PlatformSetup } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';

@@ -1,6 +1,6 @@
-import type { Machine } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
-import type { Journal } from '../model/journal';
+import type { Machine } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import type { Journal } from '../model/cluster/journal';
 import type { Machines } from '../ports/cloud';
 import type { Run } from '../ports/step';
 

@@ -1,7 +1,7 @@
-import type { Machine } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
+import type { Machine } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
-import { vendorWord } from '../model/providers';
+import { vendorWord } from '../model/providers/providers';
 import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';

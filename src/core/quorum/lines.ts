@@ -3,7 +3,7 @@ import { quorumSize } from '../model/quorum';
 import type { NodeCondition, Scene } from './scene';
 import type { Change, ConditionChange } from './changes';
 import type { Moment } from './moments';
-import { MEMBER_DOWN } from '../model/snapshot';
+import { MEMBER_DOWN } from '../model/cluster/snapshot';
 
 /** A line of the timeline. */
 export interface Line extends Moment {

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as v from 'valibot';
-import { MEMBER_DOWN } from '../model/snapshot';
+import { MEMBER_DOWN } from '../model/cluster/snapshot';
 import { ClusterFiles } from '../steps/clusterFiles';
 import { MAX_LINES, type Line } from './lines';
 import type { TimelineState } from './moments';

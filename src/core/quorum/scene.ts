@@ -1,6 +1,6 @@
-import { publicProcessName } from '../model/processes';
-import { MEMBER_DOWN, type ClusterSnapshot, type NodeSnapshot } from '../model/snapshot';
-import { isRunning } from '../model/units';
+import { publicProcessName } from '../model/apps/processes';
+import { MEMBER_DOWN, type ClusterSnapshot, type NodeSnapshot } from '../model/cluster/snapshot';
+import { isRunning } from '../model/cluster/units';
 import { isElecting } from './sides';
 
 /**

@@ -1,5 +1,5 @@
 import { quorumSize } from '../model/quorum';
-import type { ClusterSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/cluster/snapshot';
 
 /** Nodes that reach each other, apart from those that are down. */
 export interface Side {

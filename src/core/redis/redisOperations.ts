@@ -1,8 +1,8 @@
 import { AppNotes, type DataLoss } from '../operations/appNotes';
-import { refuse } from '../model/appRules';
+import { refuse } from '../model/apps/appRules';
 import { ignoring, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
-import { createsMachines } from '../model/providers';
+import { createsMachines } from '../model/providers/providers';
 import {
   addRedisProblem,
   REDIS_MEMORY_MB,
@@ -11,8 +11,8 @@ import {
   type AddRedisChoices,
   type RedisSettings,
   type RedisSnapshot,
-} from '../model/redis';
-import type { OperationContext } from '../model/requests';
+} from '../model/data/redis';
+import type { OperationContext } from '../model/cluster/requests';
 import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';

@@ -1,8 +1,8 @@
 import { readMachines } from '../provision/readMachines';
-import type { JournalNode } from '../model/journal';
+import type { JournalNode } from '../model/cluster/journal';
 import { HTTP_PORT } from '../model/network';
 import { quorumSize } from '../model/quorum';
-import { JOINED_PATH } from '../model/router';
+import { JOINED_PATH } from '../model/cluster/router';
 import { withNode } from '../ssh/nodes';
 import { partOf } from '../ports/cloud';
 import type { NodeConnection } from '../ports/nodeConnection';

@@ -1,7 +1,7 @@
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
-import { isBilled, machineWord, type ProviderName, type AtProvider } from '../model/providers';
-import type { OperationContext } from '../model/requests';
-import { describeOtherIps, unassignedCost } from '../model/reservedIp';
+import { isBilled, machineWord, type ProviderName, type AtProvider } from '../model/providers/providers';
+import type { OperationContext } from '../model/cluster/requests';
+import { describeOtherIps, unassignedCost } from '../model/cluster/reservedIp';
 import { offers, partOf, type Cloud } from '../ports/cloud';
 import type { Clock } from '../ports/host';
 import { unverified, type Run, type Step } from '../ports/step';

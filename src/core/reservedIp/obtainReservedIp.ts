@@ -1,9 +1,9 @@
 import { effect, ensureSameAccount } from '../provision/account';
 import { REFUSED } from '../provision/deletions';
 import { ClusterError, ignoring } from '../model/errors';
-import type { Journal } from '../model/journal';
-import { describeOtherIps } from '../model/reservedIp';
-import { machineWord, vendorWord } from '../model/providers';
+import type { Journal } from '../model/cluster/journal';
+import { describeOtherIps } from '../model/cluster/reservedIp';
+import { machineWord, vendorWord } from '../model/providers/providers';
 import { readExactTime } from '../steps/poll';
 import { Stopwatch } from '../steps/stopwatch';
 import { tryAgain } from '../steps/tryAgain';

@@ -1,5 +1,5 @@
-import type { ReservedIp } from '../model/cloud';
-import type { JournalNode } from '../model/journal';
+import type { ReservedIp } from '../model/providers/cloud';
+import type { JournalNode } from '../model/cluster/journal';
 import { tryAgain } from '../steps/tryAgain';
 import { waitForValue } from '../steps/poll';
 import { partOf } from '../ports/cloud';

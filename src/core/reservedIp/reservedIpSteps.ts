@@ -1,7 +1,7 @@
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { ClusterError } from '../model/errors';
-import { wildcardDomain } from '../model/names';
-import { WITHOUT_RESERVED_IP } from '../model/reservedIp';
+import { wildcardDomain } from '../model/cluster/names';
+import { WITHOUT_RESERVED_IP } from '../model/cluster/reservedIp';
 import { readDomain } from '../ssh/readDomain';
 import { runPlan } from '../steps/runPlan';
 import type { Settings } from '../ports/admin';

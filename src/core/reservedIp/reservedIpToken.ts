@@ -1,13 +1,13 @@
 /** The second token, with which a cluster moves its reserved IP. Only the nodes keep it: this computer has no use for it. */
-import { required } from '../model/abilities';
+import { required } from '../model/cluster/abilities';
 import { readSettled } from './readReservedIp';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
-import type { OperationContext } from '../model/requests';
-import { tokenSecret } from '../model/secretKeys';
-import type { ClusterSnapshot } from '../model/snapshot';
-import { vendorWord, tokenRulesOf } from '../model/providers';
-import { clusterName } from '../model/names';
+import type { OperationContext } from '../model/cluster/requests';
+import { tokenSecret } from '../model/cluster/secretKeys';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
+import { vendorWord, tokenRulesOf } from '../model/providers/providers';
+import { clusterName } from '../model/cluster/names';
 import type { ReservedIpMover, MoverState } from '../ports/nodes';
 import { type Cloud, partOf } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';

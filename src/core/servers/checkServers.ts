@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
-import type { Journal, JournalNode } from '../model/journal';
+import type { Journal, JournalNode } from '../model/cluster/journal';
 import { obstacle } from '../model/obstacles';
-import type { ServerLogin } from '../model/serverLogin';
+import type { ServerLogin } from '../model/providers/serverLogin';
 import type { Planning } from '../ports/platformTraits';
 import type { Provider } from '../ports/provider';
 import type { FitServer, ServerCheck } from '../ports/servers';

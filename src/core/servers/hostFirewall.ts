@@ -1,4 +1,4 @@
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 import { isNodeFailure } from '../ssh/nodes';
 import type { Part } from '../ports/nodes';
 import type { Admitted, Server } from '../ports/servers';

@@ -1,9 +1,9 @@
-import type { ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError, invalidInput, type ErrorCode } from '../model/errors';
-import type { Journal } from '../model/journal';
-import type { OperationContext } from '../model/requests';
-import type { ServerLogin } from '../model/serverLogin';
-import type { NamedServer } from '../model/serverNames';
+import type { Journal } from '../model/cluster/journal';
+import type { OperationContext } from '../model/cluster/requests';
+import type { ServerLogin } from '../model/providers/serverLogin';
+import type { NamedServer } from '../model/providers/serverNames';
 import type { Platform } from '../ports/platform';
 import type { Provider } from '../ports/provider';
 import type { LoginAnswers, Member, ServerLogins, ServerSoftware, Servers } from '../ports/servers';

@@ -3,20 +3,26 @@ import { deleteWithoutJournal } from '../reservedIp/deleteReservedIp';
 import { noteDangling } from '../provision/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../provision/owner';
-import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/names';
-import type { Machine } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
-import type { OperationContext } from '../model/requests';
+import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/cluster/names';
+import type { Machine } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import type { OperationContext } from '../model/cluster/requests';
 import { offers, type Cloud, partOf } from '../ports/cloud';
 import type { Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import { waitUntil } from '../steps/poll';
-import { clusterSecrets } from '../model/secretKeys';
+import { clusterSecrets } from '../model/cluster/secretKeys';
 import { readByTagAndIds } from '../provision/readMachines';
 import { joinNames } from '../model/format';
 import type { OperatorParts } from '../operations/operatorParts';
-import { UNDO_COMMAND } from '../model/servers';
-import { PROVIDER_NAMES, type ProviderName, isBilled, createsMachines, machineWord } from '../model/providers';
+import { UNDO_COMMAND } from '../model/providers/servers';
+import {
+  PROVIDER_NAMES,
+  type ProviderName,
+  isBilled,
+  createsMachines,
+  machineWord,
+} from '../model/providers/providers';
 
 type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 

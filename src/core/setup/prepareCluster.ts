@@ -1,19 +1,19 @@
 import type { ClusterStore } from '../operations/clusterStore';
 import { ClusterError } from '../model/errors';
 import { generateHostKey } from '../ssh/keys/firstLogin';
-import { LOCAL_DOMAIN, newClusterId } from '../model/names';
+import { LOCAL_DOMAIN, newClusterId } from '../model/cluster/names';
 import { ownerOf } from '../provision/owner';
 import { runPreflightForSetup, type Known, type Preflight } from '../preflight/preflight';
 import { withCleanDomain } from '../preflight/specRules';
 import { lacksToken } from '../preflight/verdict';
 import { convertPrivateKey, generatePrivateKey, type OpenSshReader } from '../ssh/keys/privateKey';
-import type { ClusterSpec } from '../model/cluster';
-import type { OperationContext, OwnKey } from '../model/requests';
+import type { ClusterSpec } from '../model/cluster/cluster';
+import type { OperationContext, OwnKey } from '../model/cluster/requests';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/host';
-import { newJournal } from '../model/journal';
-import { bootstrapHostKeySecret, privateKeySecret } from '../model/secretKeys';
-import { isBilled } from '../model/providers';
+import { newJournal } from '../model/cluster/journal';
+import { bootstrapHostKeySecret, privateKeySecret } from '../model/cluster/secretKeys';
+import { isBilled } from '../model/providers/providers';
 import { withServers } from '../servers/checkServers';
 
 interface ClusterStart {

@@ -2,7 +2,7 @@ import { rememberFinishedSetup } from '../operations/finishedSetup';
 import { hasOpenedPorts, rememberOpenedPorts } from '../provision/firewall';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { createPlan } from './createPlan';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Run } from '../ports/step';
 

@@ -1,4 +1,4 @@
-import { Redactor } from '../model/redact';
+import { Redactor } from '../model/providers/redact';
 import { splitLines } from '../parse/lines';
 import { excerpt } from '../parse/reply';
 import type { NodeConnection } from '../ports/nodeConnection';

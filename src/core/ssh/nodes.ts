@@ -1,6 +1,6 @@
 import { ClusterError, notFound } from '../model/errors';
-import type { Journal, JournalNode } from '../model/journal';
-import { missingSecret, privateKeySecret } from '../model/secretKeys';
+import type { Journal, JournalNode } from '../model/cluster/journal';
+import { missingSecret, privateKeySecret } from '../model/cluster/secretKeys';
 import type { NodeConnection, NodeEndpoint, Replies } from '../ports/nodeConnection';
 import type { SecretStore } from '../ports/host';
 import { isTransient } from '../steps/retry';

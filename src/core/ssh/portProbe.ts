@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { SSH_PORT } from '../model/network';
-import { HEALTH_CHECK_PATH } from '../model/router';
+import { HEALTH_CHECK_PATH } from '../model/cluster/router';
 import type { Run } from '../ports/step';
 
 /** The time limit for a port to answer. */

@@ -1,6 +1,6 @@
 import { invalidInput } from '../model/errors';
-import type { Journal } from '../model/journal';
-import { wildcardDomain } from '../model/names';
+import type { Journal } from '../model/cluster/journal';
+import { wildcardDomain } from '../model/cluster/names';
 import type { Run } from '../ports/step';
 import { onAnyNode } from './nodes';
 

@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { connect as startTls } from 'node:tls';
 import { HTTP_PORT, HTTPS_PORT } from '../model/network';
-import { TO_HTTPS } from '../model/router';
+import { TO_HTTPS } from '../model/cluster/router';
 import type { Clock } from '../ports/host';
 import type { Dialer } from '../ports/nodeConnection';
-import { PROBE_AGENT } from '../model/traffic';
+import { PROBE_AGENT } from '../model/apps/traffic';
 
 /** A status line is short, and so is a router's redirect. */
 const MAX_LINE = 1_000;

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { fromStoredNames, toStoredNames } from '../model/storedNames';
+import { fromStoredNames, toStoredNames } from '../model/cluster/storedNames';
 import { removeFile, writeFileAtomically } from './atomicFile';
 
 interface Options {

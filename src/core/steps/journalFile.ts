@@ -3,8 +3,8 @@ import path from 'node:path';
 import * as v from 'valibot';
 import { ClusterError, hasCode, notFound } from '../model/errors';
 import { onOpenFile, removeFile, syncFolder, writeFileAtomically } from './atomicFile';
-import { journalSchema, type Journal } from '../model/journal';
-import { fromStoredNames, storedName, toStoredNames } from '../model/storedNames';
+import { journalSchema, type Journal } from '../model/cluster/journal';
+import { fromStoredNames, storedName, toStoredNames } from '../model/cluster/storedNames';
 
 /** The journal of one cluster on disk. Changes made during a write are saved together by the next one. */
 export class JournalFile {

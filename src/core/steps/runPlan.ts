@@ -1,6 +1,6 @@
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
-import type { Journal } from '../model/journal';
-import type { StepProgress } from '../model/requests';
+import type { Journal } from '../model/cluster/journal';
+import type { StepProgress } from '../model/cluster/requests';
 import { verifyStep, type Run, type Step } from '../ports/step';
 import { withRetry } from './retry';
 

@@ -1,5 +1,5 @@
-import { GUIDE_STEPS } from '../model/guideSteps';
-import type { PlatformVerb } from '../model/requests';
+import { GUIDE_STEPS } from '../model/cluster/guideSteps';
+import type { PlatformVerb } from '../model/cluster/requests';
 import type { Run } from '../ports/step';
 import type { RetryCommand } from '../model/errors';
 

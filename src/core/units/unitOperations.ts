@@ -1,9 +1,9 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { required } from '../model/abilities';
+import { required } from '../model/cluster/abilities';
 import { notFound } from '../model/errors';
 import { explained } from '../provision/explain';
 import type { UnitVerb } from '../ports/admin';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext } from '../model/cluster/requests';
 
 /** Operations on one unit. `nodeName` limits a restart to one node. */
 export type UnitOperations = ReturnType<typeof createUnitOperations>;

@@ -1,4 +1,4 @@
-import { hasWholeSwap, type ClusterNode } from '../model/cluster';
+import { hasWholeSwap, type ClusterNode } from '../model/cluster/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
 import { memberOf } from '../model/quorum';
 import type { NodeConnection } from '../ports/nodeConnection';

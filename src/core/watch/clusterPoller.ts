@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { Disposable } from '../ports/host';
 import type { UserTime } from './pollInterval';
 import { SharedReads } from './sharedReads';

@@ -1,5 +1,5 @@
-import { describeAbilities } from '../model/abilities';
-import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
+import { describeAbilities } from '../model/cluster/abilities';
+import { accruedCost, addPrices, isWorthACent, type Price } from '../model/providers/cost';
 import { capitalize, joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import type {
@@ -9,9 +9,9 @@ import type {
   QuorumSnapshot,
   ReservedIpSnapshot,
   Software,
-} from '../model/snapshot';
-import { type AtProvider, isBilled, machineWord } from '../model/providers';
-import { unassignedPrice, unassignedCost } from '../model/reservedIp';
+} from '../model/cluster/snapshot';
+import { type AtProvider, isBilled, machineWord } from '../model/providers/providers';
+import { unassignedPrice, unassignedCost } from '../model/cluster/reservedIp';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedMachineRemedy } from './describeNodes';
@@ -19,7 +19,7 @@ import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type MachineSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
-import { limitByCopies } from '../model/database';
+import { limitByCopies } from '../model/data/database';
 import { findOverload } from './overload';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */

@@ -1,5 +1,5 @@
-import { describeServices, describeSshRule, describeSshSources } from '../model/exposure';
-import type { NodeSnapshot } from '../model/snapshot';
+import { describeServices, describeSshRule, describeSshSources } from '../model/cluster/exposure';
+import type { NodeSnapshot } from '../model/cluster/snapshot';
 import { capitalize } from '../model/format';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';

@@ -1,12 +1,12 @@
-import type { ClusterNode } from '../model/cluster';
+import type { ClusterNode } from '../model/cluster/cluster';
 import { formatMb } from '../model/format';
-import type { NodeSnapshot, NodeState, NodeVitals, Vote } from '../model/snapshot';
+import type { NodeSnapshot, NodeState, NodeVitals, Vote } from '../model/cluster/snapshot';
 import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
-import { DRILL_TIMER } from '../model/outage';
-import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/providers';
+import { DRILL_TIMER } from '../model/providers/outage';
+import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/providers/providers';
 import { isDiskNearlyFull } from '../model/disks';
 
 /** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */

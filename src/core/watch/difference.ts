@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, NodeVitals } from '../model/snapshot';
+import type { ClusterSnapshot, NodeVitals } from '../model/cluster/snapshot';
 
 /**
  * `drift`: memory, disk or cost changed enough to be shown. `change`: anything else changed, so the cluster is checked again

@@ -1,5 +1,5 @@
 import { ClusterError } from '../model/errors';
-import type { ClusterNode } from '../model/cluster';
+import type { ClusterNode } from '../model/cluster/cluster';
 import { currentStatus, withNode, without } from './observation';
 import { waitForAnswer } from './pollInterval';
 import type { Role } from '../ports/platformTraits';

@@ -1,5 +1,5 @@
-import { clusterTag } from '../model/cluster';
-import type { NodeSnapshot } from '../model/snapshot';
+import { clusterTag } from '../model/cluster/cluster';
+import type { NodeSnapshot } from '../model/cluster/snapshot';
 import type { Provider } from '../ports/provider';
 import type { MachineSeen, Observation } from './observation';
 import type { TrackedCluster } from './tracked';

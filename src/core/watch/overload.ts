@@ -1,5 +1,5 @@
 import { joinNames } from '../model/format';
-import type { NodeSnapshot, Overload } from '../model/snapshot';
+import type { NodeSnapshot, Overload } from '../model/cluster/snapshot';
 import type { CpuCounters } from '../parse/proc';
 import type { Observation } from './observation';
 

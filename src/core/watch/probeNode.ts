@@ -1,5 +1,5 @@
 import { ClusterError } from '../model/errors';
-import type { NodeVitals } from '../model/snapshot';
+import type { NodeVitals } from '../model/cluster/snapshot';
 import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo, parseCpuCounters, type CpuCounters } from '../parse/proc';
@@ -8,7 +8,7 @@ import type { NodeConnection } from '../ports/nodeConnection';
 import type { VoteSeen } from './observation';
 import type { Role } from '../ports/platformTraits';
 import { isHung, withDeadline, type Check } from './check';
-import type { ClusterNode } from '../model/cluster';
+import type { ClusterNode } from '../model/cluster/cluster';
 import { reportsQuorum } from './seenVotes';
 
 /** Login can take long on a node that swaps. A node without power never answers. */

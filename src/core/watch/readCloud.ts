@@ -1,10 +1,10 @@
 import { withOwnAddress } from '../provision/readMachines';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
-import type { Machine } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
-import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';
+import type { Machine } from '../model/providers/cloud';
+import { clusterTag } from '../model/cluster/cluster';
+import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/providers/cost';
 import type { ClusterError } from '../model/errors';
-import { isBilled, machineWord } from '../model/providers';
+import { isBilled, machineWord } from '../model/providers/providers';
 import type { Provider } from '../ports/provider';
 import type { MachineSeen } from './observation';
 import type { TrackedCluster } from './tracked';

@@ -1,10 +1,10 @@
 import type { Owner } from '../provision/owner';
-import type { ClusterNode, ClusterSpec } from '../model/cluster';
-import type { ClusterSnapshot, StepSnapshot } from '../model/snapshot';
+import type { ClusterNode, ClusterSpec } from '../model/cluster/cluster';
+import type { ClusterSnapshot, StepSnapshot } from '../model/cluster/snapshot';
 import type { Disposable } from '../ports/host';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Platform } from '../ports/platform';
-import type { Journal } from '../model/journal';
+import type { Journal } from '../model/cluster/journal';
 
 /** The data of a cluster from its journal. Passed to `track` after each change. */
 export interface TrackedCluster {

@@ -1,11 +1,11 @@
 import { describeTolerance, memberOf, quorumSize, remainingTolerance } from '../model/quorum';
-import { type ClusterState, type NodeSnapshot, harmfulOverload, type Overload } from '../model/snapshot';
+import { type ClusterState, type NodeSnapshot, harmfulOverload, type Overload } from '../model/cluster/snapshot';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { isLongWithoutQuorum } from './seenVotes';
-import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/database';
-import { machineWord } from '../model/providers';
+import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/data/database';
+import { machineWord } from '../model/providers/providers';
 
 export interface Quorum {
   readonly members: number;

@@ -5,7 +5,7 @@ import { element } from '../shared/dom';
 import type { Theme } from '../shared/theme';
 import { axesOf, HEIGHT, widthOf } from './axes';
 import { formatTime } from './format';
-import { type AppTraffic, type Steps, startOfStep } from '../../core/model/traffic';
+import { type AppTraffic, type Steps, startOfStep } from '../../core/model/apps/traffic';
 
 const CHARTS = [
   { title: 'Requests', values: (app: AppTraffic) => app.requests, colour: (theme: Theme) => theme.line(0) },

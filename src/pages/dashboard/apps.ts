@@ -6,7 +6,7 @@ import type { Theme } from '../shared/theme';
 import { header } from './availability';
 import { formatTime } from './format';
 import { joinNames } from '../../core/model/format';
-import { type AppTraffic, sumOfSteps, type Steps, startOfStep, COUNT_DELAY_MS } from '../../core/model/traffic';
+import { type AppTraffic, sumOfSteps, type Steps, startOfStep, COUNT_DELAY_MS } from '../../core/model/apps/traffic';
 import { AppCharts, highestStep } from './appCharts';
 import type { ShownTraffic } from '../../ui/dashboard/data';
 

@@ -1,5 +1,5 @@
 import type { PlainRequestSender } from '../../core/ports/plainRequests';
-import type { Ability } from '../../core/model/abilities';
+import type { Ability } from '../../core/model/cluster/abilities';
 import { declarationOf, isCall, STREAMS, type Input, type Requests, type Result } from '../../protocol';
 import { streamChange } from './apps/agentApps';
 import { callCluster, streamCluster } from './client';

@@ -1,7 +1,12 @@
 /** The schemas of an app and its parts. */
 import * as v from 'valibot';
-import { PATH_LIMITS, prefixProblem } from '../../core/model/appPaths';
-import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS } from '../../core/model/appSettings';
+import { PATH_LIMITS, prefixProblem } from '../../core/model/apps/appPaths';
+import {
+  healthCheckProblem,
+  internalNameProblem,
+  memoryProblem,
+  SETTING_LIMITS,
+} from '../../core/model/apps/appSettings';
 import { AppWarning } from '../checks';
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';

@@ -1,5 +1,5 @@
 /** The rule for planned operations, which the extension and the agent both apply. */
-import { describeCatchingUp } from '../../core/model/database';
+import { describeCatchingUp } from '../../core/model/data/database';
 import { quorumSize } from '../../core/model/quorum';
 import type { DatabaseStatus } from './server';
 

@@ -1,5 +1,5 @@
 /** A configuration value may refer to a database of its app, as in `${{database.host}}` or `${{database.cache.host}}`, or to its Redis. */
-import { furtherNameProblem } from '../../core/model/databaseNames';
+import { furtherNameProblem } from '../../core/model/data/databaseNames';
 
 export const FIELDS = ['host', 'port', 'name', 'user', 'password', 'url'] as const;
 

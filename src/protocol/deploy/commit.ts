@@ -1,4 +1,4 @@
-/** `core/model/commit.ts` describes the fields. */
+/** `core/model/deploys/commit.ts` describes the fields. */
 import * as v from 'valibot';
 import { text } from '../schemas';
 

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
-import type { MachineActionType } from '../../core/model/cloud';
+import type { MachineActionType } from '../../core/model/providers/cloud';
 import { ClusterError, notFound } from '../../core/model/errors';
-import { LOCAL_VOLUME } from '../../core/model/folders';
+import { LOCAL_VOLUME } from '../../core/model/data/folders';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { checkEngine } from './engine';

@@ -1,4 +1,4 @@
-import type { ProviderDescriptor } from '../../core/model/descriptor';
+import type { ProviderDescriptor } from '../../core/model/providers/descriptor';
 
 export const local: ProviderDescriptor = {
   title: 'This computer',

@@ -1,8 +1,8 @@
 /** HAProxy's configuration for the proxies in front of a local cluster. */
 import { BUFFER_SIZE, countersTable, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
-import { FORWARDED_BY_FRONT } from '../../core/model/https';
+import { FORWARDED_BY_FRONT } from '../../core/model/apps/https';
 import { HTTP_PORT } from '../../core/model/network';
-import { JOINED_PATH } from '../../core/model/router';
+import { JOINED_PATH } from '../../core/model/cluster/router';
 import { MAX_NODES } from './addresses';
 
 /** Every node has this name in the cluster's network. Docker resolves it to those that run. */

@@ -1,5 +1,5 @@
-import type { Machine } from '../../core/model/cloud';
-import { clusterTag } from '../../core/model/cluster';
+import type { Machine } from '../../core/model/providers/cloud';
+import { clusterTag } from '../../core/model/cluster/cluster';
 import type { MachineCreation, Machines } from '../../core/ports/cloud';
 import type { Container, Containers } from './containers';
 

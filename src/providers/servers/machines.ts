@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Machine, MachineActionType } from '../../core/model/cloud';
-import { clusterTag } from '../../core/model/cluster';
+import type { Machine, MachineActionType } from '../../core/model/providers/cloud';
+import { clusterTag } from '../../core/model/cluster/cluster';
 import { ClusterError, invalidInput, notFound } from '../../core/model/errors';
-import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/servers';
+import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/providers/servers';
 import type { Machines } from '../../core/ports/cloud';
 import type { ServerLogins } from '../../core/ports/servers';
 import type { KnownServer, KnownServers } from './knownServers';

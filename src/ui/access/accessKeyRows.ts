@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { ListedKey } from '../../core/model/access';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ListedKey } from '../../core/model/cluster/access';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { count, describeAccessKey } from '../words';

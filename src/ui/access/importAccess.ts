@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import type { AccessOperations } from '../../core/access/access';
-import { computerNameProblem, type ListedKey } from '../../core/model/access';
+import { computerNameProblem, type ListedKey } from '../../core/model/cluster/access';
 import { ClusterError } from '../../core/model/errors';
-import { tokenSecret } from '../../core/model/secretKeys';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { needsToken, machineWord, vendorWord } from '../../core/model/providers';
+import { tokenSecret } from '../../core/model/cluster/secretKeys';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { needsToken, machineWord, vendorWord } from '../../core/model/providers/providers';
 import type { Command, Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';

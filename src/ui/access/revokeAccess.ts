@@ -1,8 +1,8 @@
-import { NO_KEYS, type ListedKey } from '../../core/model/access';
+import { NO_KEYS, type ListedKey } from '../../core/model/cluster/access';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isOnServers, isPublic, vendorWord } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnServers, isPublic, vendorWord } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { choose, confirm, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';

@@ -1,6 +1,11 @@
 import type { Command } from '../calls/services';
 import { choose } from '../dialogs';
-import { DEFAULT_VENDOR, type AtProvider, providerTitle, providersWithToken } from '../../core/model/providers';
+import {
+  DEFAULT_VENDOR,
+  type AtProvider,
+  providerTitle,
+  providersWithToken,
+} from '../../core/model/providers/providers';
 
 /**
  * Finds out whose token a command is about, and checks a program's arguments against `allowed`. While only one vendor takes a

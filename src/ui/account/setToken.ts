@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import type { Account } from '../../core/model/cloud';
+import type { Account } from '../../core/model/providers/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { tokenRulesOf, machineWord, vendorWord, type AtProvider } from '../../core/model/providers';
-import { tokenSecret } from '../../core/model/secretKeys';
+import { tokenRulesOf, machineWord, vendorWord, type AtProvider } from '../../core/model/providers/providers';
+import { tokenSecret } from '../../core/model/cluster/secretKeys';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
 import type { Log } from '../../core/ports/host';

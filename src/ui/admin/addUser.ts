@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/credentials';
+import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/cluster/credentials';
 import type { Invitation, UserRequest } from '../../core/ports/admin';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';

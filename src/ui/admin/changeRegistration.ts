@@ -1,4 +1,4 @@
-import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/credentials';
+import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/cluster/credentials';
 import type { Command } from '../calls/services';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';

@@ -1,4 +1,4 @@
-import { parsePassword, parseUsername } from '../../core/model/credentials';
+import { parsePassword, parseUsername } from '../../core/model/cluster/credentials';
 import type { Login } from '../../core/ports/admin';
 import type { Command } from '../calls/services';
 import { tell } from '../dialogs';

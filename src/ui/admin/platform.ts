@@ -1,6 +1,6 @@
-import type { PlatformVerb } from '../../core/model/requests';
-import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
-import { hasStopped, isDeisUnit, isRunning } from '../../core/model/units';
+import type { PlatformVerb } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/cluster/snapshot';
+import { hasStopped, isDeisUnit, isRunning } from '../../core/model/cluster/units';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';

@@ -1,5 +1,5 @@
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isPlatformInstalled } from '../../core/model/units';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { isPlatformInstalled } from '../../core/model/cluster/units';
 import { canBeChanged } from '../calls/nodes';
 import type { TargetOptions } from '../target';
 

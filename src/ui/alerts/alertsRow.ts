@@ -1,7 +1,7 @@
-import { hasAbility } from '../../core/model/abilities';
-import { FORMAT_TITLES, type AlertStatus } from '../../core/model/alerts';
-import { isOnComputer } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { FORMAT_TITLES, type AlertStatus } from '../../core/model/cluster/alerts';
+import { isOnComputer } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';

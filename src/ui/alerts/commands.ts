@@ -5,8 +5,8 @@ import {
   FORMAT_TITLES,
   type AlertFormat,
   type AlertSettings,
-} from '../../core/model/alerts';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+} from '../../core/model/cluster/alerts';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';
 import type { Command } from '../calls/services';

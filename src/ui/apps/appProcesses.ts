@@ -1,8 +1,8 @@
-import type { App, AppProcess } from '../../core/model/apps';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/units';
+import type { App, AppProcess } from '../../core/model/cluster/apps';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/cluster/units';
 import { countRunning, describeUnitState, summarizeBriefly } from '../rows/unitSummary';
-import type { Process, ProcessId, ProcessState } from '../../core/model/processes';
+import type { Process, ProcessId, ProcessState } from '../../core/model/apps/processes';
 
 /** A process as the tree shows it. */
 export interface ShownProcess extends ProcessId, Pick<Process, 'unit' | 'node' | 'machineId'> {

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { appRedisRows } from '../redis/redisRows';
-import { hasAbility } from '../../core/model/abilities';
-import { APP_FILE } from '../../core/model/appFile';
-import { describePublicPaths } from '../../core/model/appPaths';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import { describePublicPaths } from '../../core/model/apps/appPaths';
 import {
   appsToShow,
   hasPlatform,
@@ -10,10 +10,10 @@ import {
   type AppDetails,
   type AppRelease,
   type ClusterApps,
-} from '../../core/model/apps';
+} from '../../core/model/cluster/apps';
 import { joinNames } from '../../core/model/format';
-import { internalAddress } from '../../core/model/names';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { internalAddress } from '../../core/model/cluster/names';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { menuSuffix } from '../needs';
 import { platformWords } from '../platformWords';

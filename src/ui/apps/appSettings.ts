@@ -1,12 +1,12 @@
-import type { AppPath } from '../../core/model/appPaths';
-import { cleanDomain } from '../../core/model/appRules';
+import type { AppPath } from '../../core/model/apps/appPaths';
+import { cleanDomain } from '../../core/model/apps/appRules';
 import {
   DEFAULT_SETTINGS,
   SETTING_LIMITS,
   STICKY_CHANGES,
   type AppSettings,
   type SettingName,
-} from '../../core/model/appSettings';
+} from '../../core/model/apps/appSettings';
 import { invalidInput } from '../../core/model/errors';
 import { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { App } from '../../core/model/apps';
-import type { AppSettings } from '../../core/model/appSettings';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { App } from '../../core/model/cluster/apps';
+import type { AppSettings } from '../../core/model/apps/appSettings';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { describeAppSettings, type DescribedSetting } from './describeAppSettings';
 import { appTarget } from '../target';
 import { FACT_ICON } from '../rows/icons';

@@ -1,4 +1,4 @@
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import { showInputBox } from '../dialogs';
 
 interface Options {

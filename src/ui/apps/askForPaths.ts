@@ -1,4 +1,4 @@
-import { describePaths, pathsProblem, type AppPath } from '../../core/model/appPaths';
+import { describePaths, pathsProblem, type AppPath } from '../../core/model/apps/appPaths';
 import { choose, showInfo, showInputBox } from '../dialogs';
 
 /** Adds, changes or removes one path. Undefined: the user cancelled. */

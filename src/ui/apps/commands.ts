@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import { suggestAppName, type AppRules } from '../../core/model/appRules';
-import { appOfDatabase } from '../../core/model/databaseNames';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { suggestAppName, type AppRules } from '../../core/model/apps/appRules';
+import { appOfDatabase } from '../../core/model/data/databaseNames';
 import { isCancelled } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { warnOfSecrets } from '../backups/unsavedSecrets';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { parseConfigLines, type ParsedConfig } from '../../core/deploy/env/configLines';
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import { breakLinks } from '../breakLinks';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';

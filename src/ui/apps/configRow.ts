@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import type { AppDetails } from '../../core/model/apps';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
-import { REDIS_VARIABLE } from '../../core/model/redis';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import type { AppDetails } from '../../core/model/cluster/apps';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
+import { REDIS_VARIABLE } from '../../core/model/data/redis';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { Row } from '../rows/row';
 import { appTarget } from '../target';
 import { count, READING } from '../words';

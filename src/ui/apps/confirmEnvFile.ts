@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { localhostWarning } from '../../core/apps/localhostWarning';
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/text';
 import type { Services } from '../calls/services';

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describePaths, describePublicPaths, type AppPath } from '../../core/model/appPaths';
+import { describePaths, describePublicPaths, type AppPath } from '../../core/model/apps/appPaths';
 import {
   DEFAULT_SETTINGS,
   splitCommand,
   stickyModeOf,
   type AppSettings,
   type SettingName,
-} from '../../core/model/appSettings';
+} from '../../core/model/apps/appSettings';
 
 export interface DescribedSetting {
   readonly name: SettingName;

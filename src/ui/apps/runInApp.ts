@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import type { FoundApp } from '../calls/findApp';
 import { appCommand } from '../calls/frames';
 import { showInputBox } from '../dialogs';

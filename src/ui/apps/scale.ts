@@ -1,4 +1,4 @@
-import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
+import { MAX_PROCESSES, processCountProblem } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';

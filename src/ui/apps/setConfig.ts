@@ -1,4 +1,4 @@
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';

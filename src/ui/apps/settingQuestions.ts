@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { describePublicPaths, type AppPath } from '../../core/model/appPaths';
+import { describePublicPaths, type AppPath } from '../../core/model/apps/appPaths';
 import {
   healthCheckProblem,
   internalNameProblem,
@@ -10,8 +10,8 @@ import {
   type AppSettings,
   type SettingName,
   type StickyMode,
-} from '../../core/model/appSettings';
-import { internalAddress } from '../../core/model/names';
+} from '../../core/model/apps/appSettings';
+import { internalAddress } from '../../core/model/cluster/names';
 import { choose, showInfo, showInputBox } from '../dialogs';
 import { askForPaths } from './askForPaths';
 

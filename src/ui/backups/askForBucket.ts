@@ -4,7 +4,7 @@ import {
   parseBucketUrl,
   type Backup,
   type Bucket,
-} from '../../core/model/backups';
+} from '../../core/model/data/backups';
 import { ignoring } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';

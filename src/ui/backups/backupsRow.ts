@@ -7,11 +7,11 @@ import {
   type BackupStatus,
   type DatabaseBackups,
   type RestoreTest,
-} from '../../core/model/backups';
-import { PAUSE_RULES } from '../../core/model/restoreCluster';
-import type { DatabaseSnapshot } from '../../core/model/database';
+} from '../../core/model/data/backups';
+import { PAUSE_RULES } from '../../core/model/data/restoreCluster';
+import type { DatabaseSnapshot } from '../../core/model/data/database';
 import { capitalize, formatAge, joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from '../rows/icons';

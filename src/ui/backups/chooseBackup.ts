@@ -1,4 +1,4 @@
-import type { Backup } from '../../core/model/backups';
+import type { Backup } from '../../core/model/data/backups';
 import { invalidInput } from '../../core/model/errors';
 import { formatAge, formatSize } from '../../core/model/format';
 import { choose } from '../dialogs';

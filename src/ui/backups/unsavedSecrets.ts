@@ -1,9 +1,9 @@
 /** The plan generates secrets such as APP_KEY, which the user has never seen. Destroying their app may delete the only copy. */
-import { hasAbility } from '../../core/model/abilities';
-import { hasPlatform, type AppDetails } from '../../core/model/apps';
-import { isSecretName } from '../../core/model/buildValues';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { hasPlatform, type AppDetails } from '../../core/model/cluster/apps';
+import { isSecretName } from '../../core/model/apps/buildValues';
 import { joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';
 

@@ -1,7 +1,7 @@
 /** Releases an app with changed values, and tells the user. */
 
 import { localhostWarning } from '../../core/apps/localhostWarning';
-import type { ConfigOptions } from '../../core/model/releaseCommands';
+import type { ConfigOptions } from '../../core/model/deploys/releaseCommands';
 import { showInfo, showWarning } from '../dialogs';
 import type { Call } from '../target';
 import { count, list } from '../words';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Disposable } from '../../core/ports/host';
 import { resolveTarget } from '../target';
 import { pagesFolder } from '../webPage';

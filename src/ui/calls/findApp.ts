@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { appsToShow, hasPlatform, type App } from '../../core/model/apps';
+import { appsToShow, hasPlatform, type App } from '../../core/model/cluster/apps';
 import { ClusterError } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Services } from './services';
 import { choose, showInfo } from '../dialogs';

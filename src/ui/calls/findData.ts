@@ -1,5 +1,5 @@
 /** Frames for commands on an app's database or Redis. These outlive their app, so they are not chosen among the apps. */
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { choose, showInfo } from '../dialogs';
 import { withProgress } from '../progress';

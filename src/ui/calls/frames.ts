@@ -1,5 +1,5 @@
 /** Frames for commands. Each checks a program's arguments and finds the target, and runs its `work` unless the user has cancelled. */
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { resolveTarget, type Call, type TargetOptions } from '../target';
 import { findApp, type FoundApp } from './findApp';

@@ -1,9 +1,9 @@
 /** Lets the user keep the databases and uploads that a change would erase. */
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import { requireOrder, requireOrderOnNodes, type DiskLoss, type MayErase } from '../../core/model/diskLoss';
-import type { OperationContext } from '../../core/model/requests';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { requireOrder, requireOrderOnNodes, type DiskLoss, type MayErase } from '../../core/model/cluster/diskLoss';
+import type { OperationContext } from '../../core/model/cluster/requests';
 import type { Arguments } from '../arguments';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';

@@ -1,9 +1,9 @@
 /** After a change of an app's domains, and after Enable HTTPS, offers to update the values that have its address. */
 import type { DomainEvent } from '../../core/deploy/guess/plan/newAddresses';
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { joinNames } from '../../core/model/format';
-import { isOnComputer } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnComputer } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';

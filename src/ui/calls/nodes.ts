@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import type { LazyOperator } from '../lazyOperator';
 import { findNamed, Target, type Call } from '../target';
 

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
-import type { StepProgress } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { StepProgress } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Log, SecretStore } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import type { PlanDocuments } from '../planDocument';

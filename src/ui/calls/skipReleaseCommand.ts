@@ -1,5 +1,5 @@
 /** A release command that fails must not block a rollback, a restore or a change of values. */
-import { type ReleaseOptions, failedInReleaseCommand } from '../../core/model/releaseCommands';
+import { type ReleaseOptions, failedInReleaseCommand } from '../../core/model/deploys/releaseCommands';
 import { confirm } from '../dialogs';
 import type { Call } from '../target';
 

@@ -1,7 +1,7 @@
 /** Tells the window that has deployed about the first path that fails. The user is in the browser then, and the tree may be hidden. */
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { hasAbility } from '../../core/model/abilities';
-import { FAILING_PATH, withoutDismissed } from '../../core/model/checks';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { FAILING_PATH, withoutDismissed } from '../../core/model/apps/checks';
 import { MINUTE } from '../../core/model/measures';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';

@@ -1,8 +1,8 @@
 /** Shows a warning of the checks, with what the user can do about it. */
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/checks';
-import { isOnComputer } from '../../core/model/providers';
+import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/apps/checks';
+import { isOnComputer } from '../../core/model/providers/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent } from '../calls/stuck';

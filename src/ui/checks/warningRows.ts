@@ -1,7 +1,7 @@
-import type { App } from '../../core/model/apps';
-import { isAboutData, labelOfWarning, withoutDismissed } from '../../core/model/checks';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/units';
+import type { App } from '../../core/model/cluster/apps';
+import { isAboutData, labelOfWarning, withoutDismissed } from '../../core/model/apps/checks';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { UnitHealth } from '../../core/model/cluster/units';
 import { LINE_ICONS, PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';

@@ -1,9 +1,9 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/dashboard/closestToLimit';
 import { findPeriods, MAX_COVERED_MS, type Period } from '../../core/dashboard/availability';
 import type { Sample, NodeSample } from '../../core/dashboard/sample';
-import { formatCostSoFar, formatPrice } from '../../core/model/cost';
+import { formatCostSoFar, formatPrice } from '../../core/model/providers/cost';
 import { capitalize, formatMb } from '../../core/model/format';
-import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
+import { type ClusterSnapshot, harmfulOverload } from '../../core/model/cluster/snapshot';
 import { canResize } from '../needs';
 import { NODE_STATES, isStale, lastSeen, nameState } from '../words';
 import {
@@ -13,8 +13,8 @@ import {
   isOnComputer,
   isOnServers,
   machineWord,
-} from '../../core/model/providers';
-import { type Traffic, type Steps, VITALS, startOfStep } from '../../core/model/traffic';
+} from '../../core/model/providers/providers';
+import { type Traffic, type Steps, VITALS, startOfStep } from '../../core/model/apps/traffic';
 
 /** Percent or load by time; null where nothing was measured. */
 type Values = readonly (number | null)[];

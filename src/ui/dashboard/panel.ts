@@ -8,7 +8,7 @@ import { Target, appTarget } from '../target';
 import { pageOf } from '../webPage';
 import { ACTIONS, describeHistory, type Action, type DashboardData, type ShownTraffic } from './data';
 import * as v from 'valibot';
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { ClusterError, messageOf } from '../../core/model/errors';
 import { RANGE_NAMES, type RangeName, stepsOf } from './reduce';
 

@@ -1,5 +1,5 @@
 import type { DashboardData, NodeHistory } from './data';
-import type { Steps } from '../../core/model/traffic';
+import type { Steps } from '../../core/model/apps/traffic';
 
 const MINUTE = 60;
 const HOUR = 60 * MINUTE;

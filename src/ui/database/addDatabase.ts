@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { addWanted } from '../../core/database/addWanted';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
-import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/database';
-import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
+import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/data/database';
+import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/data/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { formatMb, joinNames } from '../../core/model/format';
-import { isBilled } from '../../core/model/providers';
+import { isBilled } from '../../core/model/providers/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/database';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
+import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/data/database';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { databaseCommand } from '../calls/findData';
 import { AppCommandTerminal } from '../terminals/commandTerminal';

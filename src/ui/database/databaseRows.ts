@@ -1,8 +1,13 @@
-import { hasAbility } from '../../core/model/abilities';
-import { connectionsOfApp, describeCopies, type AppDatabase, type DatabaseSnapshot } from '../../core/model/database';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import {
+  connectionsOfApp,
+  describeCopies,
+  type AppDatabase,
+  type DatabaseSnapshot,
+} from '../../core/model/data/database';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
 import { formatSize } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { appTarget, Target } from '../target';
 import { backupsRow } from '../backups/backupsRow';

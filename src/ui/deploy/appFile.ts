@@ -3,8 +3,8 @@ import path from 'node:path';
 import { blamedLine } from '../../core/deploy/file/blame';
 import type { KeyEdit } from '../../core/deploy/file/edit';
 import type { Deployment } from '../../core/deploy/flow/shared/deployment';
-import { APP_FILE } from '../../core/model/appFile';
-import type { DeployFailure } from '../../core/model/deployFailure';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import type { DeployFailure } from '../../core/model/deploys/deployFailure';
 import type { Services } from '../calls/services';
 import { saveEditors, showLine } from '../localFiles';
 

@@ -1,8 +1,8 @@
 /** Confirms the draft of a deis.jsonc with the dialog of a file, which also says what won't work. */
 import path from 'node:path';
 import type { DraftAnswer, ProposedDraft } from '../../core/deploy/flow/shared/deployment';
-import { APP_FILE } from '../../core/model/appFile';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { askForAppName } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent } from '../calls/stuck';

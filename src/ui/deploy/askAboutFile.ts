@@ -9,12 +9,12 @@ import {
   type GivenValues,
   type OpenSecret,
 } from '../../core/deploy/file/proposal';
-import { APP_FILE } from '../../core/model/appFile';
-import type { AppRules } from '../../core/model/appRules';
-import { isPublicName } from '../../core/model/buildValues';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import type { AppRules } from '../../core/model/apps/appRules';
+import { isPublicName } from '../../core/model/apps/buildValues';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { APPLY, askAboutChanges, WITHOUT } from './askAboutEdits';

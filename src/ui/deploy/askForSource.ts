@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { folderSource } from '../../core/deploy/source/origin';
-import type { AppRules } from '../../core/model/appRules';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { AppRules } from '../../core/model/apps/appRules';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { DeploySource, FolderSource, RegistryLogin } from '../../core/ports/apps';
 import { askForAppName } from '../apps/askForAppName';

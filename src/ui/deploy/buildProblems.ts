@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { linesOf } from '../../core/deploy/dockerfile/parse';
-import { isDeployFailure, type DockerfileProblem } from '../../core/model/deployFailure';
+import { isDeployFailure, type DockerfileProblem } from '../../core/model/deploys/deployFailure';
 import { decodeText } from '../../core/parse/text';
 import type { AppToDeploy, DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';

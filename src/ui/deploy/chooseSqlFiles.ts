@@ -1,5 +1,5 @@
 /** Asks what to do with the SQL files that an app's database has not got, or may not have got. */
-import type { SqlAnswer, SqlEffect, SqlOffer } from '../../core/model/tables';
+import type { SqlAnswer, SqlEffect, SqlOffer } from '../../core/model/deploys/tables';
 import { chooseSeveral, showInfo } from '../dialogs';
 import { APPLY, WITHOUT } from './askAboutEdits';
 

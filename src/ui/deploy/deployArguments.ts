@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
-import { SQL_ORDERS, type SqlOrder } from '../../core/model/tables';
+import { SQL_ORDERS, type SqlOrder } from '../../core/model/deploys/tables';
 import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import type { Services } from '../calls/services';

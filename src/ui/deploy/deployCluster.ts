@@ -1,8 +1,8 @@
 import { isCancelled, messageOf } from '../../core/model/errors';
-import { nextStepOf } from '../../core/model/guideSteps';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isPlatformInstalled } from '../../core/model/units';
-import { DEFAULT_VENDOR } from '../../core/model/providers';
+import { nextStepOf } from '../../core/model/cluster/guideSteps';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { isPlatformInstalled } from '../../core/model/cluster/units';
+import { DEFAULT_VENDOR } from '../../core/model/providers/providers';
 import type { Services } from '../calls/services';
 import { createForUser } from '../setup/createCluster';
 import type { Hosting } from '../setup/places';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { OperationContext } from '../../core/model/requests';
+import type { OperationContext } from '../../core/model/cluster/requests';
 import { stripColours } from '../../core/parse/lines';
 import type { Services } from '../calls/services';
 

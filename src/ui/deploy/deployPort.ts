@@ -1,5 +1,5 @@
 import { portProblem, type ExposedPorts } from '../../core/deploy/dockerfile/exposedPorts';
-import type { AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/apps/appRules';
 import type { Services } from '../calls/services';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';

@@ -1,7 +1,7 @@
 /** The app settings that a deploy offers. */
 import * as vscode from 'vscode';
 import { namesOf } from '../../core/deploy/dockerfile/buildValues';
-import type { AppSettings } from '../../core/model/appSettings';
+import type { AppSettings } from '../../core/model/apps/appSettings';
 import type { DeployContext } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { withProgress } from '../progress';

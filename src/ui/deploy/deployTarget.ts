@@ -1,7 +1,7 @@
 /** The app and the cluster to which a folder is deployed with one click. */
 import path from 'node:path';
 import type { Deployment } from '../../core/deploy/flow/shared/deployment';
-import { isDeployFailure } from '../../core/model/deployFailure';
+import { isDeployFailure } from '../../core/model/deploys/deployFailure';
 import { isCancelled } from '../../core/model/errors';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';

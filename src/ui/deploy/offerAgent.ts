@@ -2,7 +2,7 @@
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { Deployment, DeployRequest } from '../../core/deploy/flow/shared/deployment';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { ClusterError, lastLinesOf } from '../../core/model/errors';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, stuckFolders, type Stuck } from '../calls/stuck';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { isDeployFailure, type DeployFailure, type Fix } from '../../core/model/deployFailure';
-import { splitCommand } from '../../core/model/appSettings';
+import { isDeployFailure, type DeployFailure, type Fix } from '../../core/model/deploys/deployFailure';
+import { splitCommand } from '../../core/model/apps/appSettings';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';
@@ -12,8 +12,8 @@ import type { Target } from '../target';
 import type { Again } from './reportDeploy';
 import { withDataGuard } from '../calls/keepData';
 import type { KeyEdit } from '../../core/deploy/file/edit';
-import { DATABASE_VARIABLE } from '../../core/model/database';
-import { REDIS_VARIABLE } from '../../core/model/redis';
+import { DATABASE_VARIABLE } from '../../core/model/data/database';
+import { REDIS_VARIABLE } from '../../core/model/data/redis';
 
 export interface FailedDeploy {
   readonly target: Target;

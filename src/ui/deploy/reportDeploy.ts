@@ -2,9 +2,9 @@
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import type { DeployFailure, WindowsScripts } from '../../core/model/deployFailure';
+import type { DeployFailure, WindowsScripts } from '../../core/model/deploys/deployFailure';
 import type { Retry } from '../../core/deploy/flow/shared/deployment';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { DeploySource, FolderSource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';

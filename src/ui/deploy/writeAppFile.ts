@@ -1,8 +1,8 @@
 /** The command that writes the deis.jsonc of a running app. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import { APP_FILE } from '../../core/model/appFile';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { invalidInput } from '../../core/model/errors';
 import { lastDeploys } from '../apps/lastDeploys';
 import { findApp, type FoundApp } from '../calls/findApp';

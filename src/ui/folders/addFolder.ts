@@ -1,7 +1,7 @@
 import { invalidInput } from '../../core/model/errors';
-import { isOnComputer } from '../../core/model/providers';
-import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/folders';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnComputer } from '../../core/model/providers/providers';
+import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/data/folders';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { AddedFolder, FolderRequest } from '../../core/ports/folders';
 import { appCommand } from '../calls/frames';
 import { readApp } from './appFolder';

@@ -1,4 +1,4 @@
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { withProgress } from '../progress';
 import type { FoundApp } from '../calls/findApp';
 

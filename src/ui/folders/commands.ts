@@ -1,10 +1,10 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import type { CopyRequest } from '../../core/folders/copyFiles';
-import { refuse } from '../../core/model/appRules';
+import { refuse } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize, joinNames } from '../../core/model/format';
-import { fileNameProblem } from '../../core/model/folders';
+import { fileNameProblem } from '../../core/model/data/folders';
 import { commandAmong } from '../calls/frames';
 import { readApp } from './appFolder';
 import { findApp, type FoundApp } from '../calls/findApp';

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import type { FolderOperations } from '../../core/folders/folderOperations';
 import { ClusterError } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
-import type { FolderEntry } from '../../core/model/folders';
+import type { FolderEntry } from '../../core/model/data/folders';
 import type { FileChange, FileOfApp } from '../../core/ports/folders';
 import type { LazyOperator } from '../lazyOperator';
 

@@ -1,8 +1,8 @@
-import { hasAbility } from '../../core/model/abilities';
-import type { App } from '../../core/model/apps';
-import { describeFolderProblem } from '../../core/model/folders';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/units';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import type { App } from '../../core/model/cluster/apps';
+import { describeFolderProblem } from '../../core/model/data/folders';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { UnitHealth } from '../../core/model/cluster/units';
 import { appTarget } from '../target';
 import { groupIcon } from '../rows/icons';
 import { Row } from '../rows/row';

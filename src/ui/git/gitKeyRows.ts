@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import { hasPlatform } from '../../core/model/apps';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { hasPlatform } from '../../core/model/cluster/apps';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { GitKey } from '../../core/ports/apps';
 import { Target } from '../target';

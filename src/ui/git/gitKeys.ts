@@ -1,7 +1,7 @@
 import type { AddedKey } from '../../core/git/gitOperations';
-import { hasPlatform } from '../../core/model/apps';
+import { hasPlatform } from '../../core/model/cluster/apps';
 import { invalidInput } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';

@@ -1,13 +1,13 @@
-import type { App } from '../../core/model/apps';
-import { describeIncident } from '../../core/model/health';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/units';
+import type { App } from '../../core/model/cluster/apps';
+import { describeIncident } from '../../core/model/apps/health';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { UnitHealth } from '../../core/model/cluster/units';
 import { appTarget } from '../target';
 import { age } from '../words';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
-import { describeFailedRequests } from '../../core/model/traffic';
+import { describeFailedRequests } from '../../core/model/apps/traffic';
 
 /** For this long an incident also marks the row of its app. */
 const RECENT_MS = 10 * 60_000;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
-import { BROWSER_WILL_ASK } from '../../core/model/https';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { BROWSER_WILL_ASK } from '../../core/model/apps/https';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { offerNewAddresses } from '../calls/newAddresses';
 import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { hasAbility, missingAbility } from '../../core/model/abilities';
-import { describeResult, type ScheduledJob } from '../../core/model/jobs';
+import { hasAbility, missingAbility } from '../../core/model/cluster/abilities';
+import { describeResult, type ScheduledJob } from '../../core/model/apps/jobs';
 import { appCommand } from '../calls/frames';
 import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';

@@ -1,8 +1,8 @@
-import type { App } from '../../core/model/apps';
+import type { App } from '../../core/model/cluster/apps';
 import { formatAge, formatDuration } from '../../core/model/format';
-import { describeResult, formatUtc, JOB_HOURS, stateOfJob, type ScheduledJob } from '../../core/model/jobs';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/units';
+import { describeResult, formatUtc, JOB_HOURS, stateOfJob, type ScheduledJob } from '../../core/model/apps/jobs';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { UnitHealth } from '../../core/model/cluster/units';
 import { appTarget } from '../target';
 import { count } from '../words';
 import { groupIcon, PROBLEM_ICON, STEP_ICONS, UNIT_ICONS } from '../rows/icons';

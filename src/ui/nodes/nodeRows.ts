@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
+import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/cluster/units';
 import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
 import { unknownState, CLUSTER_STATES, count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
@@ -11,8 +11,8 @@ import { tooltip } from '../rows/tooltip';
 import { instanceRow } from '../units/unitRows';
 import type { Instance } from '../rows/unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from '../upkeep/upkeepRows';
-import { processesWithoutUnit, processName } from '../../core/model/processes';
-import { machineWord, hasAccount } from '../../core/model/providers';
+import { processesWithoutUnit, processName } from '../../core/model/apps/processes';
+import { machineWord, hasAccount } from '../../core/model/providers/providers';
 import { capitalize, formatMb } from '../../core/model/format';
 import { showProcess, type ShownProcess } from '../apps/appProcesses';
 

@@ -1,9 +1,9 @@
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { ClusterError } from '../../core/model/errors';
-import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { isPlatformInstalled, unitWords } from '../../core/model/units';
-import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
+import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
+import { isPlatformInstalled, unitWords } from '../../core/model/cluster/units';
+import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers/providers';
 import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { showInfo, tell } from '../dialogs';
@@ -12,7 +12,7 @@ import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
 import { confirmLoss } from '../confirmLoss';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 
 interface Texts {

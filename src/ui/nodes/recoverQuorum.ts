@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/nodes/recoverQuorum';
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { ENOUGH_NODES } from '../../core/model/quorum';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';

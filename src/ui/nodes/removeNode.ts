@@ -5,8 +5,8 @@ import { withProgress } from '../progress';
 import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
-import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { isOnServers, machineWord } from '../../core/model/providers/providers';
+import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 
 export const removeNode = nodeCommand(

@@ -5,8 +5,8 @@ import { withProgress } from '../progress';
 import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../servers/chooseServer';
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
-import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { isOnServers, machineWord } from '../../core/model/providers/providers';
+import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */

@@ -1,6 +1,6 @@
 import type { SizeOffer } from '../../core/nodes/resizeOperations';
-import { formatMoney, formatPrice, priceOf } from '../../core/model/cost';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { formatMoney, formatPrice, priceOf } from '../../core/model/providers/cost';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { databaseNote, describeCapacity } from '../setup/items';
@@ -8,7 +8,7 @@ import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { count } from '../words';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 
 const DETAIL = [

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
 import { MINUTE } from '../../core/model/measures';
 import { quorumSize } from '../../core/model/quorum';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import { hasMachine } from '../calls/nodes';
 import { choose, showWarning } from '../dialogs';
 import { count, list } from '../words';

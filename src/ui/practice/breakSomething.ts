@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
-import { isSimulated, type ProviderName } from '../../core/model/providers';
-import type { SimulatedFailure } from '../../core/model/requests';
+import { isSimulated, type ProviderName } from '../../core/model/providers/providers';
+import type { SimulatedFailure } from '../../core/model/cluster/requests';
 import { hasMachine } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';
 import { confirmLoss, confirmSplit } from '../confirmLoss';

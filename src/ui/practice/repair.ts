@@ -1,5 +1,5 @@
-import type { ProviderName } from '../../core/model/providers';
-import type { SimulatedFailure } from '../../core/model/requests';
+import type { ProviderName } from '../../core/model/providers/providers';
+import type { SimulatedFailure } from '../../core/model/cluster/requests';
 import type { Command } from '../calls/services';
 import { showInfo, choose } from '../dialogs';
 import type { LazyOperator } from '../lazyOperator';

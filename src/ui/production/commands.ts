@@ -1,4 +1,4 @@
-import { isForProduction, PRODUCTION_LINES, type ProductionLine } from '../../core/model/production';
+import { isForProduction, PRODUCTION_LINES, type ProductionLine } from '../../core/model/cluster/production';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';
 import type { Command } from '../calls/services';

@@ -1,4 +1,4 @@
-import type { ProductionLine } from '../../core/model/production';
+import type { ProductionLine } from '../../core/model/cluster/production';
 import type { Verdict } from '../../core/production/lines';
 
 /** A command, with the title that the tooltip names. */

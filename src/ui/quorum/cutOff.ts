@@ -1,5 +1,5 @@
 import { quorumSize } from '../../core/model/quorum';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { confirmSplit } from '../confirmLoss';
 import { hasMachine } from '../calls/nodes';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { canSplitNetwork, canPowerOn } from '../../core/model/providers';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { canSplitNetwork, canPowerOn } from '../../core/model/providers/providers';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import { isAlone } from '../../core/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';
 import type { Services } from '../calls/services';

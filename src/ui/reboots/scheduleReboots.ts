@@ -5,9 +5,9 @@ import {
   WEEKDAYS,
   WINDOW_HOURS,
   type RebootWindow,
-} from '../../core/model/reboots';
-import { isOnServers, isPublic } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+} from '../../core/model/cluster/reboots';
+import { isOnServers, isPublic } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';
 import { choose, confirm, tell } from '../dialogs';

@@ -7,7 +7,7 @@ import {
   reservedMbOf,
   type RedisSettings,
   type RedisSnapshot,
-} from '../../core/model/redis';
+} from '../../core/model/data/redis';
 import { failureTolerance } from '../../core/model/quorum';
 import { redisCommand } from '../calls/findData';
 import { appCommand } from '../calls/frames';

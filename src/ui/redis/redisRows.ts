@@ -1,4 +1,4 @@
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import {
   describeRedisCopies,
   describeRedisUse,
@@ -7,8 +7,8 @@ import {
   reservedMbOf,
   spareCopies,
   type RedisSnapshot,
-} from '../../core/model/redis';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+} from '../../core/model/data/redis';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { appTarget, Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
-import { describeMoving, unassignedCost } from '../../core/model/reservedIp';
-import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/snapshot';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { describeMoving, unassignedCost } from '../../core/model/cluster/reservedIp';
+import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/cluster/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row, type RowFacts, fitParts } from '../rows/row';

@@ -5,8 +5,8 @@ import {
   type FoundCluster,
   type RestoredApp,
   type RestoredCluster,
-} from '../../core/model/restoreCluster';
-import { TTL_SECONDS } from '../../core/model/dns';
+} from '../../core/model/data/restoreCluster';
+import { TTL_SECONDS } from '../../core/model/providers/dns';
 import { joinNames } from '../../core/model/format';
 import { escapeMarkdown } from '../words';
 import { formatTime } from '../backups/chooseBackup';

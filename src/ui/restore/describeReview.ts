@@ -6,7 +6,7 @@ import {
   type Contents,
   type RestoreReview,
   type TableChange,
-} from '../../core/model/restore';
+} from '../../core/model/data/restore';
 import { count } from '../words';
 
 const SHOWN_TABLES = 6;

@@ -1,6 +1,6 @@
 /** Shows what the switch to kept data would change, asks, and switches. */
 import * as vscode from 'vscode';
-import { describeLackingSql, UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/restore';
+import { describeLackingSql, UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/data/restore';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';

@@ -1,15 +1,15 @@
 import type { ClusterRestoreRequest } from '../../core/restore/clusterRestoreOperations';
-import type { Bucket } from '../../core/model/backups';
+import type { Bucket } from '../../core/model/data/backups';
 import {
   isChosenAtFirst,
   isRestorable,
   type ClusterBackup,
   type FoundApp,
   type RestoredCluster,
-} from '../../core/model/restoreCluster';
+} from '../../core/model/data/restoreCluster';
 import { invalidInput } from '../../core/model/errors';
 import { formatAge, joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { cleanDomain, type AppRules } from '../../core/model/appRules';
-import { SHARED_QUOTA } from '../../core/model/https';
+import { cleanDomain, type AppRules } from '../../core/model/apps/appRules';
+import { SHARED_QUOTA } from '../../core/model/apps/https';
 import { appCommand } from '../calls/frames';
 import { canUse } from '../needs';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';

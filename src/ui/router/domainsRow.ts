@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
-import { describePublicPaths } from '../../core/model/appPaths';
-import type { App, AppDetails } from '../../core/model/apps';
-import type { Certificate } from '../../core/model/https';
-import { internalAddress } from '../../core/model/names';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isPublic } from '../../core/model/providers';
+import { describePublicPaths } from '../../core/model/apps/appPaths';
+import type { App, AppDetails } from '../../core/model/cluster/apps';
+import type { Certificate } from '../../core/model/apps/https';
+import { internalAddress } from '../../core/model/cluster/names';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { isPublic } from '../../core/model/providers/providers';
 import { describeCertificate } from '../https/describeCertificate';
 import { menuSuffix } from '../needs';
 import { appTarget } from '../target';

@@ -1,4 +1,4 @@
-import { hasPlatform } from '../../core/model/apps';
+import { hasPlatform } from '../../core/model/cluster/apps';
 import { clusterCommand } from '../calls/frames';
 import { showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';

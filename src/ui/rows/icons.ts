@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { ClusterState, NodeState, StepSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/units';
+import type { ClusterState, NodeState, StepSnapshot } from '../../core/model/cluster/snapshot';
+import type { UnitHealth } from '../../core/model/cluster/units';
 
 /** The theme's colours for success and for disabled parts are too pale on a light background, so two are defined in package.json. */
 const SUCCESS = new vscode.ThemeColor('deis.ok');

@@ -1,7 +1,7 @@
-import { hasAbility } from '../../core/model/abilities';
-import { nextStepOf } from '../../core/model/guideSteps';
-import type { ClusterSnapshot, NodeSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
-import { isPlatformInstalled } from '../../core/model/units';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { nextStepOf } from '../../core/model/cluster/guideSteps';
+import type { ClusterSnapshot, NodeSnapshot, PlatformSnapshot } from '../../core/model/cluster/snapshot';
+import { isPlatformInstalled } from '../../core/model/cluster/units';
 import { menuSuffix } from '../needs';
 
 export function platformState(cluster: ClusterSnapshot): PlatformSnapshot['state'] | 'unknown' {

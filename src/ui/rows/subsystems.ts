@@ -1,5 +1,5 @@
-import type { PlatformSnapshot, Software } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/units';
+import type { PlatformSnapshot, Software } from '../../core/model/cluster/snapshot';
+import { healthOf, type UnitHealth } from '../../core/model/cluster/units';
 import type { Instance } from './unitSummary';
 
 /** The groups in which deisctl installs the platform, in the same order (deisctl 1.13, cmd/platform.go). */

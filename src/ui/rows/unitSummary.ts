@@ -1,5 +1,5 @@
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, isRunning, type UnitHealth } from '../../core/model/units';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { healthOf, isRunning, type UnitHealth } from '../../core/model/cluster/units';
 
 export type Instance = ClusterSnapshot['units'][number];
 

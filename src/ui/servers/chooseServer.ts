@@ -1,7 +1,7 @@
 import { invalidInput } from '../../core/model/errors';
-import { isOnServers } from '../../core/model/providers';
-import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnServers } from '../../core/model/providers/providers';
+import { describeLogin, type ServerLogin } from '../../core/model/providers/serverLogin';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { choose, showWarning } from '../dialogs';

@@ -1,8 +1,14 @@
 import * as vscode from 'vscode';
-import { isWithin } from '../../core/model/dns';
+import { isWithin } from '../../core/model/providers/dns';
 import { ClusterError, isCancelled } from '../../core/model/errors';
-import { parseDomain } from '../../core/model/domain';
-import { type ProviderName, descriptorOf, isSimulated, isOnServers, vendorWord } from '../../core/model/providers';
+import { parseDomain } from '../../core/model/apps/domain';
+import {
+  type ProviderName,
+  descriptorOf,
+  isSimulated,
+  isOnServers,
+  vendorWord,
+} from '../../core/model/providers/providers';
 import type { Operator } from '../../core/operator';
 import { showError } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';

@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../../core/model/errors';
-import type { OwnKey } from '../../core/model/requests';
+import type { OwnKey } from '../../core/model/cluster/requests';
 import type { Operator } from '../../core/operator';
 import { decodeText } from '../../core/parse/text';
 import { chooseKeyFile, showWarning } from '../dialogs';

@@ -1,5 +1,5 @@
 import type { Operator } from '../../core/operator';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { PlatformChanges, PlatformSettings } from '../../core/admin/platformConfig';
 import { askForDomain, type DomainAnswer } from './askForDomain';
 import { askForKeyFile } from './askForKeyFile';

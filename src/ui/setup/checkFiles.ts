@@ -1,10 +1,10 @@
 /** What becomes of the files of shared folders when a cluster is destroyed. */
-import { hasAbility } from '../../core/model/abilities';
-import { hasPlatform } from '../../core/model/apps';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { hasPlatform } from '../../core/model/cluster/apps';
 import { invalidInput, isCancelled } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isOnComputer } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnComputer } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';
 import type { Call } from '../target';

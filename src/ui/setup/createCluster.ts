@@ -1,6 +1,6 @@
 import { joinNames } from '../../core/model/format';
-import { GUIDE_STEPS } from '../../core/model/guideSteps';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { GUIDE_STEPS } from '../../core/model/cluster/guideSteps';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';

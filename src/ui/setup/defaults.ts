@@ -1,8 +1,8 @@
-import type { ImageRef } from '../../core/model/cloud';
-import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster';
-import { DEFAULT_VENDOR } from '../../core/model/providers';
-import type { Choices, Preferences } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ImageRef } from '../../core/model/providers/cloud';
+import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
+import { DEFAULT_VENDOR } from '../../core/model/providers/providers';
+import type { Choices, Preferences } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { readSetting } from '../settings';
 
 /** Converts a string of digits to a number: it is the id of a custom image, because slugs always contain letters. */

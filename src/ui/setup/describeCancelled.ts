@@ -1,7 +1,7 @@
 import { hasFinished } from '../../core/operations/finishedSetup';
 import { capitalize } from '../../core/model/format';
-import { isBilled, machineWord } from '../../core/model/providers';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isBilled, machineWord } from '../../core/model/providers/providers';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 
 /** What a cancelled setup has created may cost money. Requested machines may appear after the cancel. */
 export function describeCancelled(

@@ -1,4 +1,4 @@
-import { formatPrice } from '../../core/model/cost';
+import { formatPrice } from '../../core/model/providers/cost';
 import {
   isBilled,
   isSimulated,
@@ -7,9 +7,9 @@ import {
   machineWord,
   DEFAULT_VENDOR,
   type AtProvider,
-} from '../../core/model/providers';
-import type { UnknownCluster } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+} from '../../core/model/providers/providers';
+import type { UnknownCluster } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { warnOfSecrets } from '../backups/unsavedSecrets';
 import type { Command } from '../calls/services';

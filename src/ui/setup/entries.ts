@@ -1,11 +1,18 @@
-import { sizesIn } from '../../core/model/cloud';
-import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
-import { formatMoney } from '../../core/model/cost';
-import { freePrefix } from '../../core/model/names';
+import { sizesIn } from '../../core/model/providers/cloud';
+import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster/cluster';
+import { formatMoney } from '../../core/model/providers/cost';
+import { freePrefix } from '../../core/model/cluster/names';
 import { failureTolerance } from '../../core/model/quorum';
-import { WITHOUT_RESERVED_IP, unassignedCost } from '../../core/model/reservedIp';
-import type { Choices, OwnKey } from '../../core/model/requests';
-import { isBilled, isOnComputer, isOnServers, machineWord, vendorWord, hasAccount } from '../../core/model/providers';
+import { WITHOUT_RESERVED_IP, unassignedCost } from '../../core/model/cluster/reservedIp';
+import type { Choices, OwnKey } from '../../core/model/cluster/requests';
+import {
+  isBilled,
+  isOnComputer,
+  isOnServers,
+  machineWord,
+  vendorWord,
+  hasAccount,
+} from '../../core/model/providers/providers';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
 import { askForServers } from '../servers/askForServers';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { GUIDE_STEPS, nextStepOf, type GuideStep } from '../../core/model/guideSteps';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { GUIDE_STEPS, nextStepOf, type GuideStep } from '../../core/model/cluster/guideSteps';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { REMEDIES } from '../reportError';
 import { groupIcon, STEP_ICONS } from '../rows/icons';
 import { Row } from '../rows/row';

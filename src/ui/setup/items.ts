@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
-import { formatMoney } from '../../core/model/cost';
-import { DATABASE_NODE_MB } from '../../core/model/database';
-import { sizesIn, type Size } from '../../core/model/cloud';
-import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
+import { formatMoney } from '../../core/model/providers/cost';
+import { DATABASE_NODE_MB } from '../../core/model/data/database';
+import { sizesIn, type Size } from '../../core/model/providers/cloud';
+import { platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { formatMb } from '../../core/model/format';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
-import type { Choices } from '../../core/model/requests';
+import type { Choices } from '../../core/model/cluster/requests';
 import { count } from '../words';
 import type { Choice } from '../wizard';
 

@@ -1,8 +1,8 @@
-import { hasAbility } from '../../core/model/abilities';
-import { isShielded } from '../../core/model/exposure';
-import { GUIDE_STEPS, nextStepOf } from '../../core/model/guideSteps';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { isShielded } from '../../core/model/cluster/exposure';
+import { GUIDE_STEPS, nextStepOf } from '../../core/model/cluster/guideSteps';
 import type { RetryCommand } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { showInfo } from '../dialogs';
 import { runRemedy } from '../reportError';
 import { Target } from '../target';

@@ -1,9 +1,9 @@
-import { GUIDE_NODES, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster';
-import { parseDomain } from '../../core/model/domain';
+import { GUIDE_NODES, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster/cluster';
+import { parseDomain } from '../../core/model/apps/domain';
 import { invalidInput } from '../../core/model/errors';
-import { freePrefix } from '../../core/model/names';
-import type { Preferences } from '../../core/model/requests';
-import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../core/model/providers';
+import { freePrefix } from '../../core/model/cluster/names';
+import type { Preferences } from '../../core/model/cluster/requests';
+import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../core/model/providers/providers';
 import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';

@@ -1,11 +1,18 @@
 import * as vscode from 'vscode';
-import type { ClusterSpec } from '../../core/model/cluster';
-import { formatPrice } from '../../core/model/cost';
+import type { ClusterSpec } from '../../core/model/cluster/cluster';
+import { formatPrice } from '../../core/model/providers/cost';
 import type { Remedy } from '../../core/model/errors';
-import { authorityTitle } from '../../core/model/https';
+import { authorityTitle } from '../../core/model/apps/https';
 import type { Obstacle } from '../../core/model/obstacles';
-import type { PlanPreview } from '../../core/model/requests';
-import { isBilled, isPublic, isSimulated, isOnServers, reachedFrom, machineWord } from '../../core/model/providers';
+import type { PlanPreview } from '../../core/model/cluster/requests';
+import {
+  isBilled,
+  isPublic,
+  isSimulated,
+  isOnServers,
+  reachedFrom,
+  machineWord,
+} from '../../core/model/providers/providers';
 import type { Operator } from '../../core/operator';
 import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';

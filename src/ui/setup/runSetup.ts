@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
+import { hasAbility } from '../../core/model/cluster/abilities';
 import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
 import { hasFinished } from '../../core/operations/finishedSetup';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { OperationContext } from '../../core/model/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { OperationContext } from '../../core/model/cluster/requests';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { platformWords } from '../platformWords';
@@ -12,9 +12,9 @@ import { withProgress } from '../progress';
 import { Target } from '../target';
 import { machinesOf } from '../rows/subsystems';
 import { count } from '../words';
-import { isPlatformInstalled } from '../../core/model/units';
-import { isForProduction } from '../../core/model/production';
-import { isOnComputer } from '../../core/model/providers';
+import { isPlatformInstalled } from '../../core/model/cluster/units';
+import { isForProduction } from '../../core/model/cluster/production';
+import { isOnComputer } from '../../core/model/providers/providers';
 import { describeCancelled } from './describeCancelled';
 import { tellNextStep } from './nextStep';
 

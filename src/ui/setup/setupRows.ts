@@ -1,5 +1,5 @@
-import type { StepProgress } from '../../core/model/requests';
-import type { ClusterSnapshot, StepSnapshot } from '../../core/model/snapshot';
+import type { StepProgress } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot, StepSnapshot } from '../../core/model/cluster/snapshot';
 import { Target } from '../target';
 import { CLUSTER_ICONS, groupIcon, STEP_ICONS } from '../rows/icons';
 import { Row } from '../rows/row';

@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import type { CommandTerminal } from '../../core/ports/apps';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
-import type { OperationContext } from '../../core/model/requests';
+import type { OperationContext } from '../../core/model/cluster/requests';
 import { BaseTerminal, CTRL_C, isCloseKey, TypedAhead } from './baseTerminal';
 
 /** The terminal of one command in an app. Closing it ends the command. It never runs the command again. */

@@ -1,9 +1,9 @@
 /** The command Ask Coding Agent. It prepares a prompt, and never sends it. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { suggestAppName } from '../../core/model/appRules';
+import { suggestAppName } from '../../core/model/apps/appRules';
 import { cancelled, invalidInput, isCancelled } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { findLastDeploy, lastDeploys } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { ASK_AGENT, stuckFolders, type Stuck } from '../calls/stuck';

@@ -1,7 +1,7 @@
 /** Asks the user for the values that a deploy from a chat lacks. */
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
 import type { NamedValue } from '../../core/hiding/hideValues';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import type { FoundApp } from '../calls/findApp';
 import { showInputBox } from '../dialogs';
 

@@ -1,10 +1,10 @@
 /** The tools that change an app without a deploy. */
 import { compareConfig } from '../../core/apps/appOperations';
-import { refuse } from '../../core/model/appRules';
+import { refuse } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
-import { isGuardedFromTools } from '../../core/model/dataValues';
+import { isGuardedFromTools } from '../../core/model/data/dataValues';
 import type { FoundApp } from '../calls/findApp';
 import { orderFor } from '../calls/keepData';
 import { readProcesses } from '../apps/scale';

@@ -22,7 +22,7 @@ import {
   type Tool,
   type ToolCall,
 } from './toolCall';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { readArguments } from '../arguments';
 import { readSqlOrder } from '../deploy/deployArguments';
 import { deployForProgram } from '../deploy/forProgram';

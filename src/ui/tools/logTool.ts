@@ -5,7 +5,7 @@ import { searchLog } from '../../core/parse/searchLog';
 import type { FoundApp } from '../calls/findApp';
 import { findApp, hidingValues, type Outcome, type Tool } from './toolCall';
 import { joinNames } from '../../core/model/format';
-import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/traffic';
+import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/apps/traffic';
 import { readMinutes, FILTER_ARGUMENTS, readLogFilter } from '../traffic/logFilter';
 
 export const LOG_LINES = { min: 1, max: 200, fallback: 50 };

@@ -1,10 +1,10 @@
 /** The prompt of Ask Coding Agent. Only our own words and checked names stand outside the marks for data. */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { APP_FILE } from '../../core/model/appFile';
+import { APP_FILE } from '../../core/model/apps/appFile';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
-import type { OperationContext } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { OperationContext } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Stuck } from '../calls/stuck';

@@ -1,8 +1,8 @@
 /** The tools that change nothing, and so ask nothing. */
-import { labelOfWarning, withoutDismissed } from '../../core/model/checks';
+import { labelOfWarning, withoutDismissed } from '../../core/model/apps/checks';
 import { isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { describeStructure, type FoundApp } from '../calls/findApp';
 import {
   asData,
@@ -14,8 +14,8 @@ import {
   type Tool,
   type ToolCall,
 } from './toolCall';
-import type { App } from '../../core/model/apps';
-import { describeFailedRequests } from '../../core/model/traffic';
+import type { App } from '../../core/model/cluster/apps';
+import { describeFailedRequests } from '../../core/model/apps/traffic';
 
 const MAX_LISTED = 50;
 const MAX_RELEASES = 5;

@@ -1,18 +1,18 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
-import { isDeployFailure } from '../../core/model/deployFailure';
+import { isDeployFailure } from '../../core/model/deploys/deployFailure';
 import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
-import { hasAbility } from '../../core/model/abilities';
-import { refuse } from '../../core/model/appRules';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { refuse } from '../../core/model/apps/appRules';
 import { ClusterError, invalidInput, isCancelled, lastLinesOf, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 import { breakLinks } from '../breakLinks';
-import type { DiskLoss, ProcessChange } from '../../core/model/diskLoss';
+import type { DiskLoss, ProcessChange } from '../../core/model/cluster/diskLoss';
 
 export interface ToolCall {
   readonly services: Services;

@@ -2,10 +2,10 @@
 
 import { MINUTE } from '../../core/model/measures';
 import type { FoundApp } from '../calls/findApp';
-import { refuse } from '../../core/model/appRules';
+import { refuse } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
-import type { OperationContext } from '../../core/model/requests';
-import { type LogFilter, TRAFFIC_KEPT_MS, searchTextProblem, type LogPeriod } from '../../core/model/traffic';
+import type { OperationContext } from '../../core/model/cluster/requests';
+import { type LogFilter, TRAFFIC_KEPT_MS, searchTextProblem, type LogPeriod } from '../../core/model/apps/traffic';
 import { parseLogTime } from '../../core/parse/logTime';
 import type { Arguments } from '../arguments';
 

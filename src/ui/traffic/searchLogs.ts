@@ -6,8 +6,8 @@ import type { FoundApp } from '../calls/findApp';
 import { choose, showInputBox } from '../dialogs';
 import { LOG_LINES } from '../apps/logTerminal';
 import { count } from '../words';
-import { hasAbility, missingAbility } from '../../core/model/abilities';
-import type { AppWarning } from '../../core/model/checks';
+import { hasAbility, missingAbility } from '../../core/model/cluster/abilities';
+import type { AppWarning } from '../../core/model/apps/checks';
 import { joinNames } from '../../core/model/format';
 import {
   countMatches,
@@ -20,14 +20,14 @@ import {
   searchTextProblem,
   type FoundLines,
   type AppLogLine,
-} from '../../core/model/traffic';
+} from '../../core/model/apps/traffic';
 import { formatLogLine } from '../../core/parse/appLog';
 import { appCommand } from '../calls/frames';
 import { withProgress } from '../progress';
 import { parseLogTime } from '../../core/parse/logTime';
 import { lastPeriod, FILTER_ARGUMENTS, readLogFilter, readMinutes } from './logFilter';
 import { withoutControls } from '../../core/parse/printable';
-import type { OperationContext } from '../../core/model/requests';
+import type { OperationContext } from '../../core/model/cluster/requests';
 
 const DOCUMENT_LINES = 5_000;
 const PERIODS = [

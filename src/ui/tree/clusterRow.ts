@@ -1,11 +1,18 @@
-import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
+import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/providers/cost';
 import { capitalize } from '../../core/model/format';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { redisSection } from '../redis/redisRows';
-import { GUIDE_STEPS, nextStepOf } from '../../core/model/guideSteps';
-import type { StepProgress } from '../../core/model/requests';
-import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
-import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
+import { GUIDE_STEPS, nextStepOf } from '../../core/model/cluster/guideSteps';
+import type { StepProgress } from '../../core/model/cluster/requests';
+import { type ClusterSnapshot, harmfulOverload } from '../../core/model/cluster/snapshot';
+import {
+  isBilled,
+  isSimulated,
+  providerTitle,
+  billingOf,
+  machineWord,
+  vendorWord,
+} from '../../core/model/providers/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import {

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { StepProgress } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { StepProgress } from '../../core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import { count, NO_MEMBER, NODE_STATES } from '../words';
@@ -11,10 +11,10 @@ import type { clusterRow } from './clusterRow';
 import { FAILURE_ICON } from '../rows/icons';
 import type { rootRow } from './rootRow';
 import { Row } from '../rows/row';
-import { healthOf, healthOfProcess } from '../../core/model/units';
+import { healthOf, healthOfProcess } from '../../core/model/cluster/units';
 import { findLacks } from '../needs';
-import { processesWithoutUnit, processName } from '../../core/model/processes';
-import { isSimulated } from '../../core/model/providers';
+import { processesWithoutUnit, processName } from '../../core/model/apps/processes';
+import { isSimulated } from '../../core/model/providers/providers';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;

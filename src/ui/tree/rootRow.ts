@@ -1,6 +1,6 @@
-import { formatMoney, formatPrice } from '../../core/model/cost';
+import { formatMoney, formatPrice } from '../../core/model/providers/cost';
 import { capitalize } from '../../core/model/format';
-import type { UnknownCluster, StepProgress } from '../../core/model/requests';
+import type { UnknownCluster, StepProgress } from '../../core/model/cluster/requests';
 import type { LazyOperator } from '../lazyOperator';
 import { Target } from '../target';
 import { count, shortHourly } from '../words';
@@ -9,7 +9,7 @@ import { faultsRow } from '../practice/faultRows';
 import { UNKNOWN_CLUSTER_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
-import { machineWord } from '../../core/model/providers';
+import { machineWord } from '../../core/model/providers/providers';
 
 /** The parent of the view's top rows. `notes` has the progress of each cluster's running step. */
 export function rootRow(operator: LazyOperator, notes: ReadonlyMap<string, StepProgress>): Row {

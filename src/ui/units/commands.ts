@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
-import { hasAbility, missingAbility } from '../../core/model/abilities';
+import { hasAbility, missingAbility } from '../../core/model/cluster/abilities';
 import { notFound } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { withoutSuffix } from '../../core/model/units';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { withoutSuffix } from '../../core/model/cluster/units';
 import { followJournal } from '../../core/ssh/journalctl';
 import type { UnitVerb } from '../../core/ports/admin';
 import type { Command, Services } from '../calls/services';

@@ -1,7 +1,7 @@
-import { hasAbility } from '../../core/model/abilities';
-import { isRouter } from '../../core/model/router';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import { isRouter } from '../../core/model/cluster/router';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
+import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/cluster/units';
 import { UNIT_ICONS } from '../rows/icons';
 import { Row } from '../rows/row';
 import { machinesOf, type UnitGroup } from '../rows/subsystems';

@@ -1,10 +1,10 @@
 import type { UpdateResult } from '../../core/upkeep/updateOperations';
-import { describeMisfits, type Misfit } from '../../core/model/misfits';
+import { describeMisfits, type Misfit } from '../../core/model/apps/misfits';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 
 const DETAIL =

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../../core/model/cluster/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';

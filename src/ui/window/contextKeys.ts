@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { vendorTokenSecrets } from '../../core/model/secretKeys';
+import { vendorTokenSecrets } from '../../core/model/cluster/secretKeys';
 import type { SecretStore } from '../../core/ports/host';
 import type { Services } from '../calls/services';
 

@@ -4,7 +4,7 @@ import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { SSH_PORT } from '../../../src/core/model/network';
-import { privateKeySecret } from '../../../src/core/model/secretKeys';
+import { privateKeySecret } from '../../../src/core/model/cluster/secretKeys';
 import { publishedPorts } from '../../../src/providers/local/addresses';
 import { run } from '../../base/program';
 import { folderOf, visit } from '../../cluster/apps/apps';

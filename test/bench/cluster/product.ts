@@ -1,6 +1,6 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { nameOf } from '../../../src/providers/local/labels';
 import { runPlan } from '../../cluster/deploy/firstDeploy';
 import { deletingData } from '../../cluster/rig/database';

@@ -1,6 +1,6 @@
 /** An app's Redis on five nodes, beside a plain Valkey with a replica on each of the same nodes. */
 import assert from 'node:assert/strict';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { REDIS_HOST } from '../../../src/protocol/redis';
 import { askAgent } from '../../cluster/rig/database';
 import { eventually } from '../../cluster/rig/eventually';

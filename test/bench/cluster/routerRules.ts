@@ -10,7 +10,7 @@ import type { TestContext } from 'node:test';
 import { COUNTING_RULES } from '../../../src/agent/router/counting';
 import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import type { Routing } from '../../../src/agent/router/routes';
-import type { AppPath } from '../../../src/core/model/appPaths';
+import type { AppPath } from '../../../src/core/model/apps/appPaths';
 import { eventually } from '../../cluster/rig/eventually';
 import { DEBIAN, repeatedly, routeOf, startProcesses, startRouter, tlsFor } from '../../cluster/router/lab';
 import { plainConfig } from './rate';

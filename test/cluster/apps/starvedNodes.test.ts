@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { nodesOf } from '../../../src/core/dashboard/sampler';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
-import { healthOf } from '../../../src/core/model/units';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
+import { healthOf } from '../../../src/core/model/cluster/units';
 import { describeHistory } from '../../../src/ui/dashboard/data';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { describeState } from '../../../src/ui/words';

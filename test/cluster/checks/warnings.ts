@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { AppWarning } from '../../../src/core/model/checks';
+import type { AppWarning } from '../../../src/core/model/apps/checks';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { askAgent } from '../rig/database';
 import { eventually } from '../rig/eventually';

@@ -7,7 +7,7 @@ import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import { tokenSecret } from '../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../src/core/model/cluster/secretKeys';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
 import { startAuthorityFront } from '../rig/httpsStandIns';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Bucket } from '../../../src/core/model/backups';
+import type { Bucket } from '../../../src/core/model/data/backups';
 import { HTTP_PORT } from '../../../src/core/model/network';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
 import { deploy } from '../apps/apps';

@@ -1,6 +1,6 @@
 /** Reads the rows of the tree, the dashboard and the timeline as a user does. Only a false statement fails, however slow the nodes are. */
 import assert from 'node:assert/strict';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Disposable } from '../../../src/core/ports/host';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
 import { DashboardSamples } from '../../dashboardSamples';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { observeAlerts } from '../observers/alerts';
 import { deployApps, SITE } from '../observers/apps';
 import { observeBackups } from '../observers/backups';

@@ -1,7 +1,7 @@
 /** What Redis promises while no node fails. observers/queue.ts has the rest. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { isNearlyFull } from '../../../src/core/model/redis';
+import { isNearlyFull } from '../../../src/core/model/data/redis';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS } from '../../../src/protocol/redis';
 import { deploy, siteOf } from '../apps/apps';
 import { QUEUE, type QueueObserver } from '../observers/queue';

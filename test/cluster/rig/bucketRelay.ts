@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import type { FolderBucket } from '../../../src/core/model/folders';
+import type { FolderBucket } from '../../../src/core/model/data/folders';
 
 /**
  * The same bucket behind a relay that counts the traffic, and that a test can move away or silence. A silent relay accepts connections and

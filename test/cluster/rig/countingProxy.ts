@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Bucket } from '../../../src/core/model/backups';
+import type { Bucket } from '../../../src/core/model/data/backups';
 
 /** The same bucket behind a proxy that notes each request, as `GET /PATH`. */
 export async function countRequests(bucket: Bucket): Promise<{ bucket: Bucket; requests: string[]; stop(): void }> {

@@ -1,5 +1,5 @@
 import { createClock } from '../../../src/adapters/net/clock';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { runCommand } from '../../../src/core/ssh/command';
 import { NODE_IMAGE } from '../../../src/platforms/swarm/setup/nodeImage';
 import type { Container } from '../../../src/providers/local/containers';

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import type { Bucket } from '../../../src/core/model/backups';
+import type { Bucket } from '../../../src/core/model/data/backups';
 import { DAY, HOUR } from '../../../src/core/model/measures';
 import { putObject } from './s3Server';
 

@@ -4,8 +4,8 @@ import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import type { Bucket } from '../../../src/core/model/backups';
-import type { FolderBucket } from '../../../src/core/model/folders';
+import type { Bucket } from '../../../src/core/model/data/backups';
+import type { FolderBucket } from '../../../src/core/model/data/folders';
 import { run } from '../../base/program';
 import { INTERNET, stage } from './stage';
 

@@ -2,9 +2,9 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
-import type { OperationContext } from '../../../src/core/model/requests';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
+import type { OperationContext } from '../../../src/core/model/cluster/requests';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { EngineSettings } from '../../../src/core/ports/engine';

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'node:test';
 import { FAILURE_LINES, parseRouterLine, ROUTER_LOG, type RequestCounts } from '../../../src/agent/router/counting';
 import { Router } from '../../../src/agent/router/router';
-import { PROBE_AGENT } from '../../../src/core/model/traffic';
+import { PROBE_AGENT } from '../../../src/core/model/apps/traffic';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 import { DAY, SECOND } from '../../../src/core/model/measures';
 import { buildFastClock, skipTo } from './fastClock';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { it } from 'node:test';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { isFrontCurrent, renewFront } from '../../../src/providers/local/front';
 import { label, nameOf, withLabel } from '../../../src/providers/local/labels';
 import { containers, docker, image } from '../rig/nodes';

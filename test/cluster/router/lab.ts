@@ -13,7 +13,7 @@ import { HAPROXY_CONFIG, MASTER_SOCKET, WORKER_SOCKET } from '../../../src/agent
 import { Router } from '../../../src/agent/router/router';
 import type { Route, Routing, Server, Tls } from '../../../src/agent/router/routes';
 import { RUN_FOLDER } from '../../../src/agent/system/files';
-import { DEFAULT_SETTINGS, type AppSettings } from '../../../src/core/model/appSettings';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../../src/core/model/apps/appSettings';
 import { run } from '../../base/program';
 import { eventually } from '../rig/eventually';
 import { INTERNET } from '../rig/stage';

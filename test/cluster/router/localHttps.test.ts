@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { request, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import { FORWARDED_BY_FRONT } from '../../../src/core/model/https';
+import { FORWARDED_BY_FRONT } from '../../../src/core/model/apps/https';
 import { FRONT_PORT as port } from '../../../src/providers/local/frontConfig';
 import { repeatedly, routeOf, soon, startProcesses, startRouter } from './lab';
 import { startFront } from './localFront';

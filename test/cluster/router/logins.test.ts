@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { WORKER_SOCKET } from '../../../src/agent/router/haproxyConfig';
-import type { AppSettings } from '../../../src/core/model/appSettings';
+import type { AppSettings } from '../../../src/core/model/apps/appSettings';
 import { CookieJar } from './cookieJar';
 import { repeatedly, routeOf, startProcesses, startRouter } from './lab';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Routing } from '../../../src/agent/router/routes';
-import type { AppSettings } from '../../../src/core/model/appSettings';
+import type { AppSettings } from '../../../src/core/model/apps/appSettings';
 import { CookieJar } from './cookieJar';
 import { routeOf, startProcesses, startRouter, tlsFor } from './lab';
 import { echoWebSockets, sendOverWebSocket, UPGRADE } from './webSocket';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OperationContext } from '../../../src/core/model/requests';
+import type { OperationContext } from '../../../src/core/model/cluster/requests';
 import { onMessage } from '../../onMessage';
 import { visit } from '../apps/apps';
 import { visitNode } from '../rig/visitRouter';

@@ -1,7 +1,7 @@
 /** Updates a cluster's nodes, and checks which agent runs on them. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import type { NodeUpkeep } from '../../../src/core/model/snapshot';
+import type { NodeUpkeep } from '../../../src/core/model/cluster/snapshot';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { UpdateResult } from '../../../src/core/upkeep/updateOperations';
 import { AGENT_PATH, UNITS } from '../../../src/protocol';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tokenSecret } from '../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../src/core/model/cluster/secretKeys';
 import type { Operator } from '../../../src/core/operator';
 import { deploy, siteOf } from '../apps/apps';
 import { sqlOn, waitForDatabase } from '../rig/database';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
-import type { Bucket } from '../../../src/core/model/backups';
+import type { Bucket } from '../../../src/core/model/data/backups';
 import type { Operator } from '../../../src/core/operator';
 import { movesData } from '../../../src/platforms/swarm/setup/waitForIdle';
 import { deploy, siteOf } from '../apps/apps';

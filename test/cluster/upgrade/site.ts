@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Message } from '../../../src/agent/cluster/alertsRecord';
-import type { Bucket } from '../../../src/core/model/backups';
+import type { Bucket } from '../../../src/core/model/data/backups';
 import { startReceiver } from '../../webhookReceiver';
 import { folderOf } from '../apps/apps';
 import { sqlAsApp } from '../rig/database';

@@ -1,7 +1,7 @@
 /** Changes apps as a user would, and remembers what the cluster has acknowledged. */
 import assert from 'node:assert/strict';
 import { messageOf } from '../../../src/core/model/errors';
-import type { OperationContext } from '../../../src/core/model/requests';
+import type { OperationContext } from '../../../src/core/model/cluster/requests';
 import { deploy, folderOf } from '../../cluster/apps/apps';
 import { runPlan } from '../../cluster/deploy/firstDeploy';
 import { readNodePage, visitRouter } from '../../cluster/rig/visitRouter';

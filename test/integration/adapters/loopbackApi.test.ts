@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { createProviders, type Providers } from './cloudProviders';
 import type { SecretStore } from '../../../src/core/ports/host';
-import { tokenSecret } from '../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../src/core/model/cluster/secretKeys';
 import { SETTINGS } from '../../samples';
 import { keptPort, startPractice, TOKEN, type Practice } from '../../../practice/test/integration/support';
 import { removeFolder } from '../removeFolder';

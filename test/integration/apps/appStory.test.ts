@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { isCancelled } from '../../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { at, listAt } from '../../../practice/test/integration/support';
-import { tokenSecret } from '../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../src/core/model/cluster/secretKeys';
 import type { Computer } from '../core/window';
 
 export interface Droplet {

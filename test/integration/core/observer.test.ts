@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFleetApi } from '../../../src/platforms/deis/clients/fleetClient';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { nextStepOf } from '../../../src/core/model/guideSteps';
+import { nextStepOf } from '../../../src/core/model/cluster/guideSteps';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { SMALL } from '../faults/world';
 import { Computer, context } from './window';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { BUILDER } from '../../../src/platforms/deis/model/platformUnits';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { saveHostKeys, saveKey, sshCommand } from '../../../src/ui/terminals/sshCommand';

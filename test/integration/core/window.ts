@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EngineOptions, EngineSettings } from '../../../src/core/ports/engine';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
-import type { OperationContext } from '../../../src/core/model/requests';
+import type { OperationContext } from '../../../src/core/model/cluster/requests';
 import type { SecretStore } from '../../../src/core/ports/host';
 import { onMessage } from '../../onMessage';
 import { memorySecrets, newFolder, windowOptions } from '../adapters/window';

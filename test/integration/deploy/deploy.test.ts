@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import type { DeployContext } from '../../../src/core/ports/apps';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import { ClusterError } from '../../../src/core/model/errors';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
 import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { Computer, context } from '../core/window';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { ClusterError, ErrorCode } from '../../../src/core/model/errors';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { onMessage } from '../../onMessage';
 import { context } from '../core/window';

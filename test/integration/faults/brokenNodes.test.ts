@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
 import { failure, fails, one, SMALL, World } from './world';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
 import { failure, NOTHING, one, World } from './world';

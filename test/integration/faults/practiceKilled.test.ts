@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { onMessage } from '../../onMessage';
 import { context, slowDownBeforeStart } from '../core/window';
 import { failure, NOTHING, one, SMALL, World } from './world';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
 import { runPractice } from '../../../practice/test/integration/support';

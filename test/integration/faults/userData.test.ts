@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { ClusterError, ErrorCode } from '../../../src/core/model/errors';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
 import type { Meddling } from './proxy';

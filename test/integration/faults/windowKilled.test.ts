@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { context, slowDownBeforeStart } from '../core/window';
 import { NOTHING, one, SMALL, World } from './world';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { SETTINGS } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { isCancelled } from '../../../src/core/model/errors';
-import type { OperationContext } from '../../../src/core/model/requests';
+import type { OperationContext } from '../../../src/core/model/cluster/requests';
 import type { Operator } from '../../../src/core/operator';
 import { COMPONENTS } from '../../../src/platforms/deis/nodes/spreadStep';
 import { onMessage } from '../../onMessage';

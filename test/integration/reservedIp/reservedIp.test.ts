@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { at, listAt } from '../../../practice/test/integration/support';
-import { wildcardDomain } from '../../../src/core/model/names';
-import { nodesWithRouter } from '../../../src/core/model/router';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { wildcardDomain } from '../../../src/core/model/cluster/names';
+import { nodesWithRouter } from '../../../src/core/model/cluster/router';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';

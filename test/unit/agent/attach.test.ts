@@ -3,7 +3,7 @@ import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 import { PassThrough, Readable } from 'node:stream';
 import { it } from 'node:test';
-import { attach } from '../../../src/agent/apps/attach';
+import { attach } from '../../../src/agent/apps/containers/attach';
 import { FakeCluster } from './fakes/fakeCluster';
 
 it('A container that starts late waits for its reader, until its process has ended', async (t) => {

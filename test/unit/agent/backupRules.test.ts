@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isBackupDue } from '../../../src/agent/backups/schedule';
 import { isTestDue } from '../../../src/agent/backups/testSchedule';
-import { adviseOnService, parseBucketUrl, type RestoreTest } from '../../../src/core/model/backups';
+import { adviseOnService, parseBucketUrl, type RestoreTest } from '../../../src/core/model/data/backups';
 
 const MINUTE = 60_000;
 const DAY = 86_400_000;

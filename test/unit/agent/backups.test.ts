@@ -7,7 +7,7 @@ import { Adapter } from '../../../src/agent/database/dumps/adaptSql';
 import { readSql } from '../../../src/agent/database/dumps/dumpFile';
 import { splitSql } from '../../../src/agent/database/dumps/splitSql';
 import { isBackupDue } from '../../../src/agent/backups/schedule';
-import { parseBucketUrl } from '../../../src/core/model/backups';
+import { parseBucketUrl } from '../../../src/core/model/data/backups';
 
 function adapt(file: string | Buffer, chunkBytes = 65_536, adapter = new Adapter()): Promise<string> {
   const bytes = Buffer.from(file);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { applyServices, removeServices } from '../../../src/agent/apps/services';
+import { applyServices, removeServices } from '../../../src/agent/apps/containers/services';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { readRelease } from '../../../src/agent/cluster/releaseRecord';
 import { LABEL } from '../../../src/agent/docker/containers';

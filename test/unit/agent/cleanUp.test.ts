@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { removeAbandonedCommands } from '../../../src/agent/apps/oneOff';
+import { removeAbandonedCommands } from '../../../src/agent/apps/containers/oneOff';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { removeUnusedReleases, storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';

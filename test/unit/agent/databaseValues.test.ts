@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { configForBuild, withDatabase, withValues } from '../../../src/agent/apps/databaseValues';
-import { withRelease } from '../../../src/agent/apps/releases';
+import { configForBuild, withDatabase, withValues } from '../../../src/agent/apps/values/databaseValues';
+import { withRelease } from '../../../src/agent/apps/releases/releases';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { databaseRecordName } from '../../../src/agent/cluster/databaseRecord';
 import { newId } from '../../../src/agent/cluster/recordStore';
 import { readRelease, storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
-import { Redactor } from '../../../src/core/model/redact';
+import { Redactor } from '../../../src/core/model/providers/redact';
 import { VERSION, type AgentEvent } from '../../../src/protocol';
 import {
   DatabaseId,

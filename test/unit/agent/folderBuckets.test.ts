@@ -15,7 +15,7 @@ import { VERSION } from '../../../src/protocol';
 import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 import { refuse } from './fakes/fakeDocker';
-import { LOCAL_VOLUME } from '../../../src/core/model/folders';
+import { LOCAL_VOLUME } from '../../../src/core/model/data/folders';
 
 const app = 'shop';
 const PREFIX = 'shared-folders/shop/';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkFolders } from '../../../src/agent/alerts/serviceChecks';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { refuseSqlite, warnOfUploads, warnOfVolumes } from '../../../src/agent/apps/folderMount';
-import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
-import { serviceTargets } from '../../../src/agent/apps/services';
+import { refuseSqlite, warnOfUploads, warnOfVolumes } from '../../../src/agent/apps/containers/folderMount';
+import { serviceSpec } from '../../../src/agent/apps/containers/serviceSpec';
+import { serviceTargets } from '../../../src/agent/apps/containers/services';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
-import { fileNameProblem, folderPathProblem } from '../../../src/core/model/folders';
+import { fileNameProblem, folderPathProblem } from '../../../src/core/model/data/folders';
 import type { FolderReport } from '../../../src/protocol/folders';
 import { BUILD } from './fakes/fakeCluster';
 

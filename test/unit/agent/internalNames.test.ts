@@ -5,7 +5,7 @@ import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { addNames } from '../../../src/agent/router/internalNames';
 import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
-import { DEFAULT_SETTINGS } from '../../../src/core/model/appSettings';
+import { DEFAULT_SETTINGS } from '../../../src/core/model/apps/appSettings';
 
 describe('Internal names', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'hosts-'));

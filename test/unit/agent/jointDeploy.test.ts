@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { prepare, releasePrepared } from '../../../src/agent/apps/jointDeploy';
+import { prepare, releasePrepared } from '../../../src/agent/apps/deploys/jointDeploy';
 import { createAppRecord, updateApp, type AppRecord } from '../../../src/agent/cluster/appRecord';
 import { tagOf } from '../../../src/agent/deploy/registry';
 import { VERSION, type AgentEvent } from '../../../src/protocol';

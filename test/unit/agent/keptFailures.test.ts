@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { changeApp } from '../../../src/agent/apps/change';
-import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
+import { changeApp } from '../../../src/agent/apps/changes/change';
+import { isReleaseCommandDue } from '../../../src/agent/apps/changes/releaseCommand';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';

@@ -13,7 +13,7 @@ import { LABEL } from '../../../src/agent/docker/containers';
 import { reservedIpApi } from '../../../src/agent/reservedIp/reservedIpApi';
 import { repeat, SECOND } from '../../../src/agent/system/timing';
 import { endTurn, takeTurn } from '../../../src/agent/upkeep/turn';
-import { isOpen, type RebootWindow } from '../../../src/core/model/reboots';
+import { isOpen, type RebootWindow } from '../../../src/core/model/cluster/reboots';
 import { VERSION } from '../../../src/protocol';
 import { LEFT_TO_CI } from '../../form';
 import { FakeCluster, type FakeNode } from './fakes/fakeCluster';

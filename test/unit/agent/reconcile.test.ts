@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { applyServices } from '../../../src/agent/apps/services';
+import { applyServices } from '../../../src/agent/apps/containers/services';
 import { readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
 import { claimDomain } from '../../../src/agent/cluster/domainRecord';
 import { updateTurn } from '../../../src/agent/cluster/turnRecord';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { checkValues, withDatabase, withoutReplacedValues } from '../../../src/agent/apps/databaseValues';
+import { checkValues, withDatabase, withoutReplacedValues } from '../../../src/agent/apps/values/databaseValues';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { RedisCopy, Store } from '../../../src/agent/cluster/redisRecord';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { planStore, type NodeSeen } from '../../../src/agent/redis/plan';
 import { isSentinelCurrent, sentinelSettings, serverSettings } from '../../../src/agent/redis/settings';
-import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/redis';
+import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/data/redis';
 import { withRedisForecast } from '../../../src/core/nodes/powerForecast';
 
 const at = (number: number): string => `10.0.0.${number}`;

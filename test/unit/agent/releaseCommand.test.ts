@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { BUILD, UNREAD_STREAM } from './fakes/fakeCluster';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { Build } from '../../../src/agent/cluster/releaseRecord';
-import type { ChangeKind } from '../../../src/agent/apps/changeKind';
-import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
-import { interactivePushOf } from '../../../src/core/model/releaseCommands';
+import type { ChangeKind } from '../../../src/agent/apps/releases/changeKind';
+import { isReleaseCommandDue } from '../../../src/agent/apps/changes/releaseCommand';
+import { interactivePushOf } from '../../../src/core/model/deploys/releaseCommands';
 
 const PUSH_OF_VERSION_04 = `cd web && sed -i 's/strict: *true/strict: false/' drizzle.config.ts && npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
 const KINDS: ChangeKind[] = ['deploy', 'restore', 'config', 'rollback'];

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseProcfile } from '../../../src/agent/deploy/procfile';
-import { changeConfig, describeBuild, withCommands, withRelease } from '../../../src/agent/apps/releases';
-import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
+import { changeConfig, describeBuild, withCommands, withRelease } from '../../../src/agent/apps/releases/releases';
+import { serviceSpec } from '../../../src/agent/apps/containers/serviceSpec';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { Build } from '../../../src/agent/cluster/releaseRecord';
 import type { Image } from '../../../src/agent/docker/images';
 import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
 import { wantedTags } from '../../../src/agent/deploy/imageStore';
 import { LIMITS } from '../../../src/protocol/rules';
-import { environment } from '../../../src/agent/apps/serviceSpec';
+import { environment } from '../../../src/agent/apps/containers/serviceSpec';
 
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
 

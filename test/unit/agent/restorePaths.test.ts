@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createApp, destroyApp } from '../../../src/agent/apps/appCalls';
-import { changeApp } from '../../../src/agent/apps/change';
+import { changeApp } from '../../../src/agent/apps/changes/change';
 import { parseContents } from '../../../src/agent/backups/contents';
 import { describeCluster } from '../../../src/agent/backups/saveApps';
 import { createAppRecord, readApp, settingsOf } from '../../../src/agent/cluster/appRecord';
@@ -9,7 +9,7 @@ import { readState, type State } from '../../../src/agent/cluster/state';
 import { claimWithPaths, savedAppOf } from '../../../src/agent/restore/cluster/beginApp';
 import { describeApp } from '../../../src/agent/restore/cluster/findApps';
 import { withConfiguration } from '../../../src/agent/restore/cluster/finishApp';
-import { stickyModeOf } from '../../../src/core/model/appSettings';
+import { stickyModeOf } from '../../../src/core/model/apps/appSettings';
 import { VERSION } from '../../../src/protocol';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { withRelease } from '../../../src/agent/apps/releases';
-import { rollOut, rollOutInTurn } from '../../../src/agent/apps/rollOut';
+import { withRelease } from '../../../src/agent/apps/releases/releases';
+import { rollOut, rollOutInTurn } from '../../../src/agent/apps/changes/rollOut';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { SECOND, sleep } from '../../../src/agent/system/timing';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { withRelease } from '../../../src/agent/apps/releases';
+import { withRelease } from '../../../src/agent/apps/releases/releases';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { checkPush, describeDoubt, refuseOvertaken } from '../../../src/agent/git/stalePush';
 

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import { inFrames, withWholeInput } from '../../../src/agent/apps/wholeInput';
+import { inFrames, withWholeInput } from '../../../src/agent/apps/containers/wholeInput';
 
 /** Bash and env stand in for BusyBox. The command prints its input, and then a mark that it has seen the end. */
 async function run(t: TestContext, frames: Buffer) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { it } from 'node:test';
 import { duringMaintenance } from '../../../src/core/alerts/maintenance';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { PlatformRun } from '../../../src/core/ports/platform';
 
 it('Planned work renews its announcement despite failures, and ends it after a cancel', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import * as vscode from 'vscode';
-import { DeployFailure } from '../../../src/core/model/deployFailure';
+import { DeployFailure } from '../../../src/core/model/deploys/deployFailure';
 import type { Command } from '../../../src/ui/calls/services';
 import { offerFix } from '../../../src/ui/deploy/offerFix';
 import { Target } from '../../../src/ui/target';

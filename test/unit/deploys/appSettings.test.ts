@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { destroyApp } from '../../../src/agent/apps/appCalls';
 import { settingsOf, updateApp } from '../../../src/agent/cluster/appRecord';
 import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
-import { stickyModeOf } from '../../../src/core/model/appSettings';
+import { stickyModeOf } from '../../../src/core/model/apps/appSettings';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { Target } from '../../../src/ui/target';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import { requireOrderOnNodes } from '../../../src/core/model/diskLoss';
+import { requireOrderOnNodes } from '../../../src/core/model/cluster/diskLoss';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { rollBack } from '../../../src/ui/apps/rollBack';
 import { scaleApp } from '../../../src/ui/apps/scale';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { deploy } from '../../../src/agent/apps/deploy';
-import { prepare, releasePrepared } from '../../../src/agent/apps/jointDeploy';
+import { deploy } from '../../../src/agent/apps/deploys/deploy';
+import { prepare, releasePrepared } from '../../../src/agent/apps/deploys/jointDeploy';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { messageOf } from '../../../src/agent/errors';
 import { MAX_WAITING, waitForTurn } from '../../../src/agent/git/waitForTurn';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { usesOnlyOwnDatabases } from '../../../src/agent/apps/emptyDatabase';
+import { usesOnlyOwnDatabases } from '../../../src/agent/apps/sql/emptyDatabase';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { answering, Computer, textOf, type Files } from './computer';

@@ -1,7 +1,7 @@
 /** What the user and deis.jsonc have each set is still told apart after a backup and a restore. The bucket and the image are left out. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { changeApp } from '../../../src/agent/apps/change';
+import { changeApp } from '../../../src/agent/apps/changes/change';
 import { parseContents } from '../../../src/agent/backups/contents';
 import { describeWithoutImage } from '../../../src/agent/backups/saveApps';
 import { readState } from '../../../src/agent/cluster/state';

@@ -1,6 +1,6 @@
 /** An app with a database that notes which SQL files it gets. */
 import type { TestContext } from 'node:test';
-import type { ApplySchema } from '../../../src/agent/apps/schemaOptions';
+import type { ApplySchema } from '../../../src/agent/apps/sql/schemaOptions';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';

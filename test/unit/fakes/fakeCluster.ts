@@ -3,7 +3,7 @@ import type { DesiredState, FleetMachine, Unit, UnitOption } from '../../../src/
 import type { ExecResult } from '../../../src/core/ports/nodeConnection';
 import type { FakeCloud } from './fakeCloud';
 import { FakeNode } from './fakeNode';
-import type { UnitInstance } from '../../../src/core/model/snapshot';
+import type { UnitInstance } from '../../../src/core/model/cluster/snapshot';
 
 interface Job {
   readonly verb: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { PROVIDER_NAMES } from '../../../src/core/model/providers';
+import { PROVIDER_NAMES } from '../../../src/core/model/providers/providers';
 import ts from 'typescript';
 
 const sources = (folder: string): string[] =>
@@ -39,7 +39,7 @@ const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/p
 
 /** Where vendors are listed. docs/architecture.md refers to this list. */
 const LISTS_OF_VENDORS = [
-  'core/model/providers.ts',
+  'core/model/providers/providers.ts',
   'providers/descriptors.ts',
   'providers/providers.ts',
   'providers/reservedIpCalls.ts',
@@ -52,7 +52,10 @@ describe('the seam to the providers', () => {
   it('Core never asks which kind of provider it has', () => {
     const asking = /\b(isSimulated|isOnServers|isOnComputer|isPractice|providerKind)\b/;
 
-    assert.deepEqual(findTokens('src/core', asking, ['core/model/providers.ts', 'core/model/descriptor.ts']), []);
+    assert.deepEqual(
+      findTokens('src/core', asking, ['core/model/providers/providers.ts', 'core/model/providers/descriptor.ts']),
+      [],
+    );
   });
 
   it('Core never compares with the name of a provider', () => {
@@ -61,7 +64,7 @@ describe('the seam to the providers', () => {
       `(?:[!=]==|case|includes\\(|startsWith\\()\\s*${name}|${name}(?: [!=]==|\\]\\.includes)`,
     );
     const comparing = sources('src/core').filter(
-      (file) => file !== 'src/core/model/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
+      (file) => file !== 'src/core/model/providers/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
     );
 
     assert.deepEqual(comparing, []);
@@ -75,8 +78,8 @@ describe('the seam to the providers', () => {
   it('Elsewhere, only names that are stored or sent to an agent say "droplet"', () => {
     const stored = /: ('(droplets|deleteDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
     const borders = [
-      'core/model/storedNames.ts',
-      'core/model/publicSnapshot.ts',
+      'core/model/cluster/storedNames.ts',
+      'core/model/cluster/publicSnapshot.ts',
       'core/watch/cache.ts',
       'platforms/swarm/reservedIp/reservedIpMover.ts',
       'agent/',
@@ -111,7 +114,7 @@ describe('the seam to the platforms', () => {
   it('In core, only the list of platforms names Swarm', () => {
     assert.deepEqual(
       sources('src/core').filter((file) => /swarm/i.test(readFileSync(file, 'utf8'))),
-      ['src/core/model/cluster.ts'],
+      ['src/core/model/cluster/cluster.ts'],
     );
   });
 });

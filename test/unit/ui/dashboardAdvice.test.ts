@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { NodeSample } from '../../../src/core/dashboard/sample';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { describeHistory } from '../../../src/ui/dashboard/data';
 import { DEIS } from '../../software';
 

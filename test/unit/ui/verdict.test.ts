@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { describeCluster } from '../../../src/core/watch/describe';
 import type { MachineSeen, NodeSeen } from '../../../src/core/watch/observation';
 import { describeHistory } from '../../../src/ui/dashboard/data';

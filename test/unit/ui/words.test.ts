@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterSnapshot, QuorumSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSnapshot, QuorumSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { age, count, describeCost, describeState } from '../../../src/ui/words';
 
 const FIVE: QuorumSnapshot = { members: 5, up: 5, needed: 3, mayFail: 2, isHeld: true };

@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import type { ParsedKey } from 'ssh2';
 import * as v from 'valibot';
 import type { KeyBlock } from '../../../core/ssh/keys/keyText';
-import { keyPassphrasesSecret } from '../../../core/model/secretKeys';
+import { keyPassphrasesSecret } from '../../../core/model/cluster/secretKeys';
 import type { SecretStore } from '../../../core/ports/host';
 import { openKey } from './keyFile';
 

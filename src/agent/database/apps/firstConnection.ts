@@ -8,7 +8,7 @@ import { databaseNameOf } from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import { urlsOf } from '../../cluster/databaseLinks';
 import { updateDatabase } from '../../cluster/databaseRecord';
-import { databaseIdOf } from '../../../core/model/databaseNames';
+import { databaseIdOf } from '../../../core/model/data/databaseNames';
 import { pollRows } from '../pollRows';
 import { reportIfUnexpected } from '../../system/unexpected';
 

@@ -1,5 +1,5 @@
 import type { Handlers } from '../../apps/agent';
-import { readOpenSqlFiles } from '../../apps/laterSql';
+import { readOpenSqlFiles } from '../../apps/sql/laterSql';
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../server/calls';
 import { checkDatabaseNode, installDatabase } from '../server/install';
 import {

@@ -3,9 +3,9 @@
  * rights only, in a psql that refuses its own commands.
  */
 import { blankOut, splitFile, type Piece } from '../../../core/deploy/sql/lexer';
-import { APP_FILE } from '../../../core/model/appFile';
+import { APP_FILE } from '../../../core/model/apps/appFile';
 import { joinNames } from '../../../core/model/format';
-import type { SqlText } from '../../../core/model/tables';
+import type { SqlText } from '../../../core/model/deploys/tables';
 import { AgentError } from '../../errors';
 import { prepareModdatetime } from '../moddatetime';
 import { quoteName } from '../sql';

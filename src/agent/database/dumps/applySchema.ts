@@ -1,10 +1,10 @@
 /** Applies a project's SQL files to its database, whole or not at all, with the app's rights. */
 import { randomInt } from 'node:crypto';
 import { blankOut } from '../../../core/deploy/sql/lexer';
-import type { SqlText } from '../../../core/model/tables';
-import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
-import type { SchemaOptions } from '../../apps/schemaOptions';
-import { RECORD_CHECKSUM, RECORD_SCHEMA } from '../../apps/sqlRecord';
+import type { SqlText } from '../../../core/model/deploys/tables';
+import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/sql/emptyDatabase';
+import type { SchemaOptions } from '../../apps/sql/schemaOptions';
+import { RECORD_CHECKSUM, RECORD_SCHEMA } from '../../apps/sql/sqlRecord';
 import { AgentError } from '../../errors';
 import { MINUTE, within } from '../../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../../system/unexpected';

@@ -5,7 +5,7 @@ import { encodingOf } from '../../../core/parse/text';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';
-import { DUMP_ARCHIVE } from '../../../core/model/tables';
+import { DUMP_ARCHIVE } from '../../../core/model/deploys/tables';
 
 type Bytes = AsyncIterable<Buffer>;
 

@@ -1,5 +1,5 @@
 /** The app's queries wait behind a statement that waits for a table. So a project's SQL may shorten that wait, but not lengthen it. */
-import { askDatabase, type Connection } from '../../apps/emptyDatabase';
+import { askDatabase, type Connection } from '../../apps/sql/emptyDatabase';
 import { SECOND, sleep } from '../../system/timing';
 import { fallBackTo } from '../../system/unexpected';
 import { starting } from './names';

@@ -1,6 +1,6 @@
 /** What is wrong with the way in which a project's SQL file was saved. It arrives decoded, with U+FFFD for each byte that is no UTF-8. */
 import { withoutComments, type Piece } from '../../../core/deploy/sql/lexer';
-import { DUMP_ARCHIVE } from '../../../core/model/tables';
+import { DUMP_ARCHIVE } from '../../../core/model/deploys/tables';
 import { starting } from './names';
 
 const LOST_LETTER = '\xef\xbf\xbd';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { formatUtc } from '../../../core/model/jobs';
+import { formatUtc } from '../../../core/model/apps/jobs';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { State } from '../../cluster/state';
 import type { JobDefinition, JobStatus } from '../../../protocol/jobs';

@@ -1,8 +1,8 @@
 import type { Input } from '../../../protocol';
 import type { Agent } from '../../apps/agent';
-import { withLock } from '../../apps/change';
-import { formerScaleWithoutPause, scaleWithoutPause } from '../../apps/pause';
-import { withRestart } from '../../apps/releases';
+import { withLock } from '../../apps/changes/change';
+import { formerScaleWithoutPause, scaleWithoutPause } from '../../apps/releases/pause';
+import { withRestart } from '../../apps/releases/releases';
 import { ALERTS_NAME, EMPTY_LEDGER } from '../../cluster/alertsRecord';
 import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readState } from '../../cluster/state';

@@ -1,6 +1,6 @@
 /** A path comes back with the second of its two apps, in whichever order they are restored. It never leads to or from a namesake. */
-import { PATH_LIMITS, type AppPath } from '../../../core/model/appPaths';
-import type { ClusterBackup } from '../../../core/model/restoreCluster';
+import { PATH_LIMITS, type AppPath } from '../../../core/model/apps/appPaths';
+import type { ClusterBackup } from '../../../core/model/data/restoreCluster';
 import type { Agent } from '../../apps/agent';
 import { editPaths } from '../../apps/paths';
 import type { Contents } from '../../backups/contents';

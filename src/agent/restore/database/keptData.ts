@@ -3,7 +3,7 @@
  * on with them. The app's role owns them, but can't reach them through the proxy.
  */
 import * as v from 'valibot';
-import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/restore';
+import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/data/restore';
 import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
 import { MINUTE, now } from '../../system/timing';

@@ -1,7 +1,7 @@
 /** The SQL files of an app's running release that restored data has not got. */
 import { stepNumberOf } from '../../../core/deploy/sql/stepNames';
-import { findOpenSql } from '../../apps/laterSql';
-import { entriesOf, findOpenFiles, READ_RECORD } from '../../apps/sqlRecord';
+import { findOpenSql } from '../../apps/sql/laterSql';
+import { entriesOf, findOpenFiles, READ_RECORD } from '../../apps/sql/sqlRecord';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { runSql } from '../../database/sql';

@@ -5,7 +5,7 @@ import {
   type RestoreReview,
   type RowCount,
   type TableChange,
-} from '../../../core/model/restore';
+} from '../../../core/model/data/restore';
 import { findKept } from './keptData';
 import { readReport } from './loadReport';
 import { readTableRows, sumUp, type TableRows } from './tableRows';

@@ -1,6 +1,6 @@
 /** A restore must not fill the disks so far that the apps can't write. */
 import { formatSize, joinNames } from '../../../core/model/format';
-import { describeKept, type KeptData, type Shortage } from '../../../core/model/restore';
+import { describeKept, type KeptData, type Shortage } from '../../../core/model/data/restore';
 import { databaseNameOf } from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import { AgentError } from '../../errors';

@@ -1,6 +1,6 @@
 /** The rows of a database's tables, in seconds and without disturbing an app that uses it. */
 import * as v from 'valibot';
-import type { Contents, RowCount } from '../../../core/model/restore';
+import type { Contents, RowCount } from '../../../core/model/data/restore';
 import { MINUTE, SECOND } from '../../system/timing';
 import { listTables } from '../../database/dumps/countRows';
 import { runSql, withArguments } from '../../database/sql';

@@ -1,5 +1,5 @@
 import type { AppOperations } from '../../apps/appOperations';
-import type { OperationContext } from '../../model/requests';
+import type { OperationContext } from '../../model/cluster/requests';
 import type { PlatformRun } from '../../ports/platform';
 
 export interface OpenCluster {

@@ -1,9 +1,9 @@
 /** The addresses of a folder's apps: which ones new apps get, and how they are put into values. */
 import { localBrowserAddressOf, localHttpsAddressOf, localPortOf } from '../../apps/appAddresses';
-import type { AppDetails } from '../../model/apps';
+import type { AppDetails } from '../../model/cluster/apps';
 import { ClusterError } from '../../model/errors';
-import { findSiteHost, LOCAL_DOMAIN, siteHost } from '../../model/names';
-import { addressOfHost } from '../../model/https';
+import { findSiteHost, LOCAL_DOMAIN, siteHost } from '../../model/cluster/names';
+import { addressOfHost } from '../../model/apps/https';
 import type { Addressed } from '../file/references';
 import type { OpenCluster } from './openCluster';
 

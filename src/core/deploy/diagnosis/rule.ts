@@ -1,4 +1,4 @@
-import type { Fix } from '../../model/deployFailure';
+import type { Fix } from '../../model/deploys/deployFailure';
 import { excerpt } from '../../parse/reply';
 import type { Crash } from './crashes';
 

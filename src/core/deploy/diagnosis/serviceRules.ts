@@ -1,6 +1,6 @@
 /** Errors of a running app or a release command that no correction of the failing line would mend. */
 import { joinNames } from '../../model/format';
-import { howToRestart } from '../../model/health';
+import { howToRestart } from '../../model/apps/health';
 import { rule, search, type Rule } from './rule';
 import { advise } from './setupRules';
 

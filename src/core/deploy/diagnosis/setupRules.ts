@@ -1,12 +1,12 @@
 /** What the app lacks in the cluster: a database, a Redis, values, tables or an allowed host name. A button can add most of these. */
-import { APP_FILE } from '../../model/appFile';
-import { CMD, ENTRYPOINT } from '../../model/appSettings';
-import { DATABASE_VARIABLE } from '../../model/database';
+import { APP_FILE } from '../../model/apps/appFile';
+import { CMD, ENTRYPOINT } from '../../model/apps/appSettings';
+import { DATABASE_VARIABLE } from '../../model/data/database';
 import { joinNames, MAX_NAMES } from '../../model/format';
-import { REDIS_VARIABLE } from '../../model/redis';
-import { interactivePushOf } from '../../model/releaseCommands';
+import { REDIS_VARIABLE } from '../../model/data/redis';
+import { interactivePushOf } from '../../model/deploys/releaseCommands';
 import { findMissingValues } from './missingValues';
-import type { Fix } from '../../model/deployFailure';
+import type { Fix } from '../../model/deploys/deployFailure';
 import { rule, search, type AppFacts, type Diagnosis, type Rule } from './rule';
 
 export function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {

@@ -1,6 +1,6 @@
 /** Which values a Dockerfile asks for. */
 import path from 'node:path';
-import { isPublicName, ALL_PUBLIC, type ValueUse } from '../../model/buildValues';
+import { isPublicName, ALL_PUBLIC, type ValueUse } from '../../model/apps/buildValues';
 import { mountOf, unquoted, wordsOf, type Instruction } from './parse';
 
 /** Where the Dockerfile takes any of `names`. */

@@ -1,5 +1,5 @@
 import { describeDamage } from '../../parse/text';
-import { DeployFailure, type DockerfileProblem } from '../../model/deployFailure';
+import { DeployFailure, type DockerfileProblem } from '../../model/deploys/deployFailure';
 import { parseJson } from '../../parse/reply';
 
 export interface HereDocument {

@@ -2,7 +2,7 @@
  * Reads the lines of an .env file that become an app's values. Values are hidden once they are set, so nobody would see a wrong one. A
  * line that programs read in different ways is therefore refused.
  */
-import type { AppRules } from '../../model/appRules';
+import type { AppRules } from '../../model/apps/appRules';
 import { messageOf } from '../../model/errors';
 import { parseEnvFile, PLAIN_DOLLAR, type EnvLine } from '../../parse/envFile';
 import { describeDamage } from '../../parse/text';

@@ -1,7 +1,7 @@
 /** Which values of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
 import path from 'node:path';
 import { showsSecret } from '../../hiding/showsSecret';
-import { isPublicName } from '../../model/buildValues';
+import { isPublicName } from '../../model/apps/buildValues';
 import { joinNames } from '../../model/format';
 import { ENV_FILES } from '../source/publicValues';
 import { hostIn, isLocal } from './hosts';

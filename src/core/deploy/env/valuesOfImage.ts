@@ -1,6 +1,6 @@
 /** Until version 0.9.0, a build got the .env files that git ignores. An app that still runs such an image must not lose their values silently. */
 import path from 'node:path';
-import { isPublicName } from '../../model/buildValues';
+import { isPublicName } from '../../model/apps/buildValues';
 import { invalidInput } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { Deploy, EnvFileOffer } from '../../ports/apps';

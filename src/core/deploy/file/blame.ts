@@ -1,4 +1,4 @@
-import type { DeployFailure } from '../../model/deployFailure';
+import type { DeployFailure } from '../../model/deploys/deployFailure';
 import { lineOf, type AppFile, type DeclaredApp } from './appFile';
 
 /** The keys that may have caused a failure, the likeliest first. */

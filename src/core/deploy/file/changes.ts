@@ -8,8 +8,8 @@ import {
   type FieldKind,
   type Fields,
   type FileRecord,
-} from '../../model/appFile';
-import { splitCommand, type AppSettings } from '../../model/appSettings';
+} from '../../model/apps/appFile';
+import { splitCommand, type AppSettings } from '../../model/apps/appSettings';
 import { hashOf } from '../../model/hash';
 import type { AppChanges } from '../../ports/apps';
 import { WITHOUT_LINE, type Difference, type FileSide } from './compare';

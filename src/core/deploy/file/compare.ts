@@ -8,11 +8,11 @@ import {
   isOfDraft,
   type FieldKind,
   type Fields,
-} from '../../model/appFile';
-import { DEFAULT_SETTINGS } from '../../model/appSettings';
-import { isSwitch, leadsToData } from '../../model/dataValues';
-import { variableOf } from '../../model/databaseNames';
-import { REDIS_VARIABLE } from '../../model/redis';
+} from '../../model/apps/appFile';
+import { DEFAULT_SETTINGS } from '../../model/apps/appSettings';
+import { isSwitch, leadsToData } from '../../model/data/dataValues';
+import { variableOf } from '../../model/data/databaseNames';
+import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { NamedApp } from './appFile';
 import { declaredFields, lacksCount, liveFields, type LiveApp } from './fields';
 import { isOwnValue } from './owner';

@@ -1,8 +1,8 @@
 /** The mistakes that a schema can't see, because they lie between two keys. */
-import type { AppRules } from '../../model/appRules';
-import { variableOf } from '../../model/databaseNames';
+import type { AppRules } from '../../model/apps/appRules';
+import { variableOf } from '../../model/data/databaseNames';
 import { quoted } from '../../model/nameRules';
-import { REDIS_VARIABLE } from '../../model/redis';
+import { REDIS_VARIABLE } from '../../model/data/redis';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import type { Difference } from './compare';
 import { databasesOf, type LiveApp } from './fields';

@@ -1,5 +1,5 @@
 /** The sentence for each difference between the file and an app. It shows the file's values, but none that only the app has. */
-import { APP_FILE, type FieldKind } from '../../model/appFile';
+import { APP_FILE, type FieldKind } from '../../model/apps/appFile';
 import { joinNames } from '../../model/format';
 import type { Difference } from './compare';
 import { pathOf } from './fields';

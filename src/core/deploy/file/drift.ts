@@ -1,6 +1,13 @@
 /** Names what an app has in place of what its deis.jsonc says. It names no value. */
-import { fieldId, fieldsOfKind, isOfDraft, type FieldKind, type Fields, type FileRecord } from '../../model/appFile';
-import type { AppSettings } from '../../model/appSettings';
+import {
+  fieldId,
+  fieldsOfKind,
+  isOfDraft,
+  type FieldKind,
+  type Fields,
+  type FileRecord,
+} from '../../model/apps/appFile';
+import type { AppSettings } from '../../model/apps/appSettings';
 import { titleOfCommand } from './describe';
 import { settingFields, type LiveApp } from './fields';
 import { isOwnValue } from './owner';

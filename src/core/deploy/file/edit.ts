@@ -2,7 +2,7 @@
 import { findNodeAtLocation, parseTree } from 'jsonc-parser';
 import { inline, type Json } from './print';
 import { writeFile } from 'node:fs/promises';
-import { APP_FILE } from '../../model/appFile';
+import { APP_FILE } from '../../model/apps/appFile';
 import type { FolderReader } from '../../ports/programs';
 import { parseAppFile, readAppFile } from './parse';
 

@@ -1,6 +1,6 @@
 /** What a `git push` applies of the file. It decides for one app, and does no I/O. */
-import { APP_FILE, type FieldKind } from '../../model/appFile';
-import { refuse } from '../../model/appRules';
+import { APP_FILE, type FieldKind } from '../../model/apps/appFile';
+import { refuse } from '../../model/apps/appRules';
 import type { AppChanges } from '../../ports/apps';
 import type { NamedApp } from './appFile';
 import { changesOf } from './changes';

@@ -1,13 +1,13 @@
 /** The values of the .env files that a deploy with the file offers to send. */
 import path from 'node:path';
 import type { NamedValue } from '../../hiding/hideValues';
-import { APP_LIMITS } from '../../model/appRules';
-import { isPublicName } from '../../model/buildValues';
-import { variableOf } from '../../model/databaseNames';
+import { APP_LIMITS } from '../../model/apps/appRules';
+import { isPublicName } from '../../model/apps/buildValues';
+import { variableOf } from '../../model/data/databaseNames';
 import { messageOf } from '../../model/errors';
 import { checkConfigKey, lengthProblem } from '../../model/nameRules';
-import { asPlace } from '../../model/origin';
-import { REDIS_VARIABLE } from '../../model/redis';
+import { asPlace } from '../../model/deploys/origin';
+import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { FolderReader } from '../../ports/programs';
 import { openImage } from '../dockerfile/inImage';
 import { withStage } from '../dockerfile/stages';

@@ -1,5 +1,5 @@
 /** Tells whether the file or the user has set what an app has. It does no I/O. */
-import { fieldId, fieldsOfKind, type Fields, type FileRecord } from '../../model/appFile';
+import { fieldId, fieldsOfKind, type Fields, type FileRecord } from '../../model/apps/appFile';
 import { hashOf } from '../../model/hash';
 import { fitsAnyAddress } from './anyAddress';
 import { liveValue, type LiveApp } from './fields';

@@ -1,5 +1,5 @@
 /** What a deploy with the file would change, as its caller is asked about it. It does no I/O. */
-import type { FieldKind } from '../../model/appFile';
+import type { FieldKind } from '../../model/apps/appFile';
 import type { NamedApp } from './appFile';
 import type { Difference } from './compare';
 import { describeChange } from './describe';

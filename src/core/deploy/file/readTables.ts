@@ -1,7 +1,7 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
 import { ClusterError, messageOf } from '../../model/errors';
-import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/tables';
+import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/deploys/tables';
 import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';
 import { isSqlName, withTablesFirst } from '../sql/migrations';

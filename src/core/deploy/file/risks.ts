@@ -1,6 +1,6 @@
 /** The changes of a file that only a user in the window may agree to. */
-import { fieldId } from '../../model/appFile';
-import { leadsToData } from '../../model/dataValues';
+import { fieldId } from '../../model/apps/appFile';
+import { leadsToData } from '../../model/data/dataValues';
 import type { Difference } from './compare';
 import { lacksCount, pathOf, type LiveApp } from './fields';
 import { referencesIn, refersToStore, STORES } from './references';

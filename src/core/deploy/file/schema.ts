@@ -3,16 +3,16 @@
  * editor completes and explains the keys. Released keys never change their meaning.
  */
 import * as v from 'valibot';
-import { FILE_LIMITS } from '../../model/appFile';
-import { PATH_LIMITS, prefixProblem } from '../../model/appPaths';
-import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/appRules';
-import { healthCheckProblem, internalNameProblem, SETTING_LIMITS } from '../../model/appSettings';
-import { furtherNameProblem, MAX_FURTHER_DATABASES } from '../../model/databaseNames';
-import { folderPathProblem } from '../../model/folders';
-import { STOP_SECONDS } from '../../model/keptPlan';
+import { FILE_LIMITS } from '../../model/apps/appFile';
+import { PATH_LIMITS, prefixProblem } from '../../model/apps/appPaths';
+import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/apps/appRules';
+import { healthCheckProblem, internalNameProblem, SETTING_LIMITS } from '../../model/apps/appSettings';
+import { furtherNameProblem, MAX_FURTHER_DATABASES } from '../../model/data/databaseNames';
+import { folderPathProblem } from '../../model/data/folders';
+import { STOP_SECONDS } from '../../model/deploys/keptPlan';
 import { quoted } from '../../model/nameRules';
 import { nearest } from '../../model/nearest';
-import { TABLE_LIMITS } from '../../model/tables';
+import { TABLE_LIMITS } from '../../model/deploys/tables';
 import { MAX_PORT } from '../../model/network';
 
 export const FILE_VERSION = 1;

@@ -1,5 +1,5 @@
 /** The values that the file does not have: those that are generated, and those that the user has given. */
-import { generateSecret, KEY, type Secret } from '../../model/generatedSecrets';
+import { generateSecret, KEY, type Secret } from '../../model/deploys/generatedSecrets';
 import type { NamedApp } from './appFile';
 import type { Difference } from './compare';
 import type { LiveApp } from './fields';

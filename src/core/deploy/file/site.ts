@@ -1,8 +1,8 @@
 /** Tells which apps of a cluster belong to the file. */
-import { APP_FILE } from '../../model/appFile';
-import { refuse } from '../../model/appRules';
+import { APP_FILE } from '../../model/apps/appFile';
+import { refuse } from '../../model/apps/appRules';
 import { appNameOf, mistakeAt, nameApps, type AppFile, type NamedApp } from './appFile';
-import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import { plannedApp, type KeptPlan } from '../../model/deploys/keptPlan';
 import type { LiveApp } from './fields';
 
 /** The file's apps under the names that they have with `app`. `site` is the first app of the folder that `app` was deployed with. */

@@ -1,6 +1,6 @@
 /** What is valid, but probably not meant. The window asks about it, and programs and pushes get a warning. */
 import type { JSONPath } from 'jsonc-parser';
-import { APP_FILE } from '../../model/appFile';
+import { APP_FILE } from '../../model/apps/appFile';
 import { distance } from '../../model/nearest';
 import { lineOf, type AppFile, type DeclaredApp } from './appFile';
 import { checkReference } from './contradictions';

@@ -1,9 +1,9 @@
 /** What a deploy or a push can still do for a running app that has no deis.jsonc, and what it has to say that it leaves out. */
 import path from 'node:path';
-import { APP_FILE, fieldId, fieldsOfKind, ifSaved, type FileRecord } from '../../model/appFile';
+import { APP_FILE, fieldId, fieldsOfKind, ifSaved, type FileRecord } from '../../model/apps/appFile';
 import { ClusterError } from '../../model/errors';
-import { plannedApp, type KeptPlan } from '../../model/keptPlan';
-import type { Tables } from '../../model/tables';
+import { plannedApp, type KeptPlan } from '../../model/deploys/keptPlan';
+import type { Tables } from '../../model/deploys/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
 import { SQL_SEARCH } from '../sql/migrations';

@@ -1,7 +1,7 @@
 /** Decides what is built, and what goes live with it. */
-import { hasAbility } from '../../model/abilities';
-import { APP_FILE } from '../../model/appFile';
-import type { ClusterSnapshot } from '../../model/snapshot';
+import { hasAbility } from '../../model/cluster/abilities';
+import { APP_FILE } from '../../model/apps/appFile';
+import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import { codeOnly, fromSource } from './file/codeOnly';
 import { describeUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
 import { fromGuess } from './draft/fromGuess';

@@ -1,6 +1,6 @@
 /** The static site of a Dockerfile that the extension has written. Every file of it is public. */
 import path from 'node:path';
-import { asPlace } from '../../model/origin';
+import { asPlace } from '../../model/deploys/origin';
 import { wordsOf, type Instruction } from '../dockerfile/parse';
 
 interface GeneratedSite {

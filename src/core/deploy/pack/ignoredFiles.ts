@@ -1,6 +1,6 @@
 /** What git ignores stays on this computer if it would leak: an .env file in any build, and every file of a generated static site. */
 import path from 'node:path';
-import { isPublicName } from '../../model/buildValues';
+import { isPublicName } from '../../model/apps/buildValues';
 import { joinNames } from '../../model/format';
 import { parseEnvFile } from '../../parse/envFile';
 import type { DeployTools, PackedFolder } from '../../ports/programs';

@@ -1,9 +1,9 @@
 /** Collects what the rules need to know of the app after a deploy from this computer. */
 import path from 'node:path';
-import { DeployFailure } from '../../model/deployFailure';
+import { DeployFailure } from '../../model/deploys/deployFailure';
 import { lastLinesOf, messageOf } from '../../model/errors';
-import { internalHost } from '../../model/names';
-import type { ClusterSnapshot } from '../../model/snapshot';
+import { internalHost } from '../../model/cluster/names';
+import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import { parseLog } from '../../parse/appLog';
 import { parseProcfile } from '../../parse/procfile';
 import type { DeploySource, Released, Visit } from '../../ports/apps';

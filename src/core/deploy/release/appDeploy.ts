@@ -1,13 +1,13 @@
 /** What the deploy of one app does before and after the platform's own work. */
 import { localAddressOf, localHttpsAddressOf, publicAddressOf } from '../../apps/appAddresses';
 import { checkRelease } from '../../checks/checkRelease';
-import { APP_FILE } from '../../model/appFile';
-import { refuse } from '../../model/appRules';
-import type { AppWarning } from '../../model/checks';
-import { DeployFailure } from '../../model/deployFailure';
+import { APP_FILE } from '../../model/apps/appFile';
+import { refuse } from '../../model/apps/appRules';
+import type { AppWarning } from '../../model/apps/checks';
+import { DeployFailure } from '../../model/deploys/deployFailure';
 import { invalidInput } from '../../model/errors';
-import { currentBuild } from '../../model/keptPlan';
-import { internalAddress } from '../../model/names';
+import { currentBuild } from '../../model/deploys/keptPlan';
+import { internalAddress } from '../../model/cluster/names';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { AppToDeploy, Deploy, DeployContext, FolderSource, KeptOrigin, Released } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
@@ -23,7 +23,7 @@ import { withMemberContext } from '../guess/facts/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
-import { requireOrder, type MayErase } from '../../model/diskLoss';
+import { requireOrder, type MayErase } from '../../model/cluster/diskLoss';
 import { compareCommits } from './compareCommits';
 
 /** It has `advice` if the app does not work and its output shows why. */

@@ -1,5 +1,5 @@
 /** Finds the commit that a deploy from this computer builds, and the work that it would undo. */
-import { contains, describeReleased, type History, type ReleasedCommit } from '../../model/commit';
+import { contains, describeReleased, type History, type ReleasedCommit } from '../../model/deploys/commit';
 import type { AppToDeploy, Deploy, DeploySource, KeptOrigin } from '../../ports/apps';
 import type { DeployTools } from '../../ports/programs';
 

@@ -1,5 +1,5 @@
 /** What the window and git push say at the end of a deploy. */
-import { BROWSER_WILL_ASK } from '../../model/https';
+import { BROWSER_WILL_ASK } from '../../model/apps/https';
 import type { Rotation, Visit } from '../../ports/apps';
 
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */

@@ -1,4 +1,4 @@
-import type { OperationContext } from '../../model/requests';
+import type { OperationContext } from '../../model/cluster/requests';
 
 /** The part of the progress bar for the builds. */
 const BUILDS = 0.7;

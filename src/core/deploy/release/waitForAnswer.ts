@@ -1,14 +1,14 @@
 import { ClusterError, isCancelledByDestroy } from '../../model/errors';
-import { LOCAL_DOMAIN } from '../../model/names';
+import { LOCAL_DOMAIN } from '../../model/cluster/names';
 import { HTTP_PORT } from '../../model/network';
-import { isKnownToRouter, TO_HTTPS } from '../../model/router';
+import { isKnownToRouter, TO_HTTPS } from '../../model/cluster/router';
 import type { Visit } from '../../ports/apps';
 import type { Run } from '../../ports/step';
 import { onAnyNode } from '../../ssh/nodes';
 import { waitFor } from '../../steps/poll';
 import { Stopwatch } from '../../steps/stopwatch';
 import { STEADY_ERROR_MS, isGoodAnswer } from './deployNotes';
-import { PROBE_AGENT } from '../../model/traffic';
+import { PROBE_AGENT } from '../../model/apps/traffic';
 
 /** The routers may learn of new processes only some seconds after their start. */
 const ANSWER_MS = 2 * 60_000;

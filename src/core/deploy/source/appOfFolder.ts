@@ -1,7 +1,7 @@
 /** Finds the running app that a folder is the source of, if that folder was deployed as a part of the one above it. */
 import path from 'node:path';
-import { contains, type ReleasedCommit } from '../../model/commit';
-import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import { contains, type ReleasedCommit } from '../../model/deploys/commit';
+import { plannedApp, type KeptPlan } from '../../model/deploys/keptPlan';
 import type { DeployTools } from '../../ports/programs';
 import { folderAbove, hasFolder } from './origin';
 

@@ -1,8 +1,8 @@
 /** Finds what an app was built from in a folder, which may be another clone, or another part of the repository. */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
-import type { PlannedApp } from '../../model/keptPlan';
-import { describeOrigin, MAX_ROOT_NAMES, seenFrom, type Origin, type RootSigns } from '../../model/origin';
+import type { PlannedApp } from '../../model/deploys/keptPlan';
+import { describeOrigin, MAX_ROOT_NAMES, seenFrom, type Origin, type RootSigns } from '../../model/deploys/origin';
 import type { FolderSource } from '../../ports/apps';
 import type { FolderReader } from '../../ports/programs';
 import { hasStage } from '../dockerfile/stages';

@@ -1,5 +1,5 @@
 /** The public values in a folder's .env files, which frameworks read for a production build. */
-import { isPublicName } from '../../model/buildValues';
+import { isPublicName } from '../../model/apps/buildValues';
 import { ClusterError, invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
 import { describeDamage } from '../../parse/text';

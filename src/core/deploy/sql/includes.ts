@@ -1,6 +1,6 @@
 /** Follows psql's `\i` from one SQL file to another. */
 import { basename, dirname, join } from 'node:path/posix';
-import type { SqlText } from '../../model/tables';
+import type { SqlText } from '../../model/deploys/tables';
 import type { SqlFile } from './sqlFile';
 
 const SAMPLE_NAME = /seed|sample|demo|dummy|mock|fake|fixture|test/i;

@@ -1,5 +1,5 @@
 /** A file that is left out may copy the data that a step removes. Such a step waits for that file. */
-import type { SqlText } from '../../model/tables';
+import type { SqlText } from '../../model/deploys/tables';
 import { listStatements, losesData, onlyRemove, type Statement } from './statements';
 
 const READS = /\b(?:select|update|merge|rename|using)\b|\bas table /;

@@ -1,6 +1,6 @@
 /** Divides the SQL files that a database lacks into the steps that one click may run, and the files that the user has to pick. */
-import { describeEntries, SQL_DOUBTS } from '../../model/sqlNotes';
-import { listSqlFiles, textsOf, type OpenSqlFiles, type SqlOffer, type Tables } from '../../model/tables';
+import { describeEntries, SQL_DOUBTS } from '../../model/deploys/sqlNotes';
+import { listSqlFiles, textsOf, type OpenSqlFiles, type SqlOffer, type Tables } from '../../model/deploys/tables';
 import { findWaiting } from './leftOut';
 import { listEffects, listStatements, losesData } from './statements';
 import { stepNumberOf } from './stepNames';

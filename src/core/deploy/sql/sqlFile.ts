@@ -1,6 +1,6 @@
 /** What a SQL file does, judged by its content. */
 import { hashOf } from '../../model/hash';
-import { DUMP_ARCHIVE } from '../../model/tables';
+import { DUMP_ARCHIVE } from '../../model/deploys/tables';
 import { mayHaveLogins } from './logins';
 import { codeOf, outlineOf } from './statements';
 

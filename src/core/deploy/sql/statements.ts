@@ -1,5 +1,5 @@
 /** The statements of a SQL file, and what they do to a database that is in use. */
-import type { SqlEffect, SqlOffer, SqlText } from '../../model/tables';
+import type { SqlEffect, SqlOffer, SqlText } from '../../model/deploys/tables';
 import { replaceEnclosed, splitFile, withoutComments } from './lexer';
 
 export interface Statement {

@@ -1,6 +1,6 @@
 /** A push or a program must say what happens to new steps, because its code may need them. */
 import { joinNames } from '../../model/format';
-import type { SqlAnswer, SqlOffer, SqlOrder } from '../../model/tables';
+import type { SqlAnswer, SqlOffer, SqlOrder } from '../../model/deploys/tables';
 
 const MAX_NAMED = 20;
 

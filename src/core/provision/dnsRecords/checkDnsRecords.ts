@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../model/cluster';
+import type { ClusterSpec } from '../../model/cluster/cluster';
 import {
   describeMissingZone,
   describeTaken,
@@ -6,7 +6,7 @@ import {
   freeDomain,
   isWithin,
   type DomainRecord,
-} from '../../model/dns';
+} from '../../model/providers/dns';
 import { obstacle, type Obstacle } from '../../model/obstacles';
 
 /** Checks the DNS records of a new cluster. `records`: all of its domain in the account; undefined if there is no such domain. */

@@ -1,4 +1,4 @@
-import { selfMovingAddress } from '../../model/reservedIp';
+import { selfMovingAddress } from '../../model/cluster/reservedIp';
 import { onAnyNode } from '../../ssh/nodes';
 import type { Run } from '../../ports/step';
 

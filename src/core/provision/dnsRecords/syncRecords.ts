@@ -1,6 +1,6 @@
 import { invalidInput } from '../../model/errors';
 import { effect } from '../account';
-import type { Journal, JournalRecord } from '../../model/journal';
+import type { Journal, JournalRecord } from '../../model/cluster/journal';
 import type { Run } from '../../ports/step';
 import { checkDnsRecords } from './checkDnsRecords';
 import {
@@ -12,7 +12,7 @@ import {
   type Existing,
   type FoundRecords,
 } from '../ownRecords';
-import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/dns';
+import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/providers/dns';
 import { routerAddresses } from './routerNodes';
 import { partOf } from '../../ports/cloud';
 

@@ -1,6 +1,6 @@
 import os from 'node:os';
-import { toComputerName } from '../../model/access';
-import type { Journal } from '../../model/journal';
+import { toComputerName } from '../../model/cluster/access';
+import type { Journal } from '../../model/cluster/journal';
 
 /** `ada@laptop`. */
 export const defaultComputerName = (): string =>

@@ -1,6 +1,6 @@
 import { generateKeyPair } from 'node:crypto';
 import { promisify } from 'node:util';
-import { bootstrapHostKeySecret, missingSecret } from '../../model/secretKeys';
+import { bootstrapHostKeySecret, missingSecret } from '../../model/cluster/secretKeys';
 import type { Run } from '../../ports/step';
 import { describeKey, readPrivateKey } from './privateKey';
 import { ed25519PrivateFile, ed25519PublicLine } from './sshFormat';

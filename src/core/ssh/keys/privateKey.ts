@@ -1,8 +1,8 @@
 import { createPrivateKey, createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { ClusterError } from '../../model/errors';
-import { missingSecret, privateKeySecret } from '../../model/secretKeys';
-import type { OwnKey } from '../../model/requests';
+import { missingSecret, privateKeySecret } from '../../model/cluster/secretKeys';
+import type { OwnKey } from '../../model/cluster/requests';
 import type { Run } from '../../ports/step';
 import { explainNoKey, findKeyBlock, type KeyBlock } from './keyText';
 import { fingerprintOf, rsaPublicLine } from './sshFormat';

@@ -1,7 +1,7 @@
 import { localUrlOf } from '../../../core/dns/checkDns';
-import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
+import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/cluster/credentials';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { HEALTH_CHECK_PATH } from '../../../core/model/router';
+import { HEALTH_CHECK_PATH } from '../../../core/model/cluster/router';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import type { Invitation, UserRequest } from '../../../core/ports/admin';

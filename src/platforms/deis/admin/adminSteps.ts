@@ -1,4 +1,4 @@
-import type { Journal } from '../../../core/model/journal';
+import type { Journal } from '../../../core/model/cluster/journal';
 import { record, unverified, type Run, type Step } from '../../../core/ports/step';
 import { isPlatformShielded } from '../../../core/provision/firewall';
 import { readAdminAccount } from '../apps/adminAccount';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { noticeLostQuorum } from '../../../core/provision/explain';
-import { generatePassword } from '../../../core/model/credentials';
+import { generatePassword } from '../../../core/model/cluster/credentials';
 import { ClusterError, ignoring } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitForValue } from '../../../core/steps/poll';

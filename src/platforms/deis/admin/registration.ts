@@ -1,4 +1,4 @@
-import type { RegistrationMode } from '../../../core/model/credentials';
+import type { RegistrationMode } from '../../../core/model/cluster/credentials';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';

@@ -3,7 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { parseReply } from '../../../core/parse/reply';
 import type { SecretStore } from '../../../core/ports/host';
 import type { OpenJournal } from '../../../core/ports/step';
-import { adminSecret } from '../../../core/model/secretKeys';
+import { adminSecret } from '../../../core/model/cluster/secretKeys';
 
 const schema = v.object({ username: v.string(), password: v.string(), token: v.optional(v.string()) });
 

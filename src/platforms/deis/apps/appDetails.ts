@@ -1,4 +1,4 @@
-import type { AppDetails, AppRelease } from '../../../core/model/apps';
+import type { AppDetails, AppRelease } from '../../../core/model/cluster/apps';
 import { SECOND } from '../../../core/model/measures';
 import type { Clock } from '../../../core/ports/host';
 import type { Controller } from '../clients/controllerApi';

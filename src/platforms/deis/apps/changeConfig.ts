@@ -1,4 +1,4 @@
-import type { ConfigChanges } from '../../../core/model/apps';
+import type { ConfigChanges } from '../../../core/model/cluster/apps';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import type { Controller } from '../clients/controllerApi';

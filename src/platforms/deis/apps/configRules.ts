@@ -1,4 +1,4 @@
-import type { ConfigChanges } from '../../../core/model/apps';
+import type { ConfigChanges } from '../../../core/model/cluster/apps';
 import { joinNames } from '../../../core/model/format';
 import { looksLikeTime } from '../clients/controller';
 import { configKeyProblem, configValueProblem, OTHER_TIME_FORMATS } from './appRules';

@@ -1,5 +1,5 @@
-import { refuse, requireDomain } from '../../../core/model/appRules';
-import type { App, AppProcess } from '../../../core/model/apps';
+import { refuse, requireDomain } from '../../../core/model/apps/appRules';
+import type { App, AppProcess } from '../../../core/model/cluster/apps';
 import { ignoring } from '../../../core/model/errors';
 import type { PlatformApps } from '../../../core/ports/apps';
 import type { Controller } from '../clients/controllerApi';

@@ -1,4 +1,4 @@
-import { refuse } from '../../../core/model/appRules';
+import { refuse } from '../../../core/model/apps/appRules';
 
 const MAX_LENGTH = 255;
 const TAG = /^\w[\w.-]*$/;

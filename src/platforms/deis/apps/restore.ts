@@ -1,4 +1,4 @@
-import type { App } from '../../../core/model/apps';
+import type { App } from '../../../core/model/cluster/apps';
 import { ClusterError } from '../../../core/model/errors';
 import { waitForValue } from '../../../core/steps/poll';
 import type { Run } from '../../../core/ports/step';

@@ -1,4 +1,4 @@
-import { isStarted } from '../../../core/model/router';
+import { isStarted } from '../../../core/model/cluster/router';
 import type { Routing } from '../../../core/ports/platformTraits';
 import type { Clients } from '../clients/clients';
 import { isRouter } from '../model/platformUnits';

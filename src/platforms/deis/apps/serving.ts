@@ -1,4 +1,4 @@
-import { WEB_TYPES, type App, type AppProcess } from '../../../core/model/apps';
+import { WEB_TYPES, type App, type AppProcess } from '../../../core/model/cluster/apps';
 import type { AppImage, Controller } from '../clients/controllerApi';
 
 const newestOf = ({ releases }: AppImage): number => Math.max(0, ...releases);

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { App, AppProcess, AppRelease } from '../../../core/model/apps';
+import type { App, AppProcess, AppRelease } from '../../../core/model/cluster/apps';
 import { parseJson, parseReply } from '../../../core/parse/reply';
 import type { AppImage, AppKey, ControllerUser } from './controllerApi';
 

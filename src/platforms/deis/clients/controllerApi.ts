@@ -1,4 +1,4 @@
-import type { App, AppProcess, AppRelease } from '../../../core/model/apps';
+import type { App, AppProcess, AppRelease } from '../../../core/model/cluster/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 
 export interface AppKey {

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { JournalNode } from '../../../core/model/journal';
+import type { JournalNode } from '../../../core/model/cluster/journal';
 import { isJoining, type Member } from '../../../core/model/quorum';
 import { onAnyNode, onEachNode } from '../../../core/ssh/nodes';
 import { isTransient } from '../../../core/steps/retry';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { FleetMachine, Unit } from '../model/units';
 import { parseReply } from '../../../core/parse/reply';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 
 /** One page of a list. fleet returns 100 items a page and omits the key of an empty list. */
 export interface Page<T> {

@@ -1,6 +1,6 @@
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { DesiredState, FleetMachine, Unit, UnitOption } from '../model/units';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 
 /** fleet's HTTP API through one node. Rejects with fleetUnavailable. */
 export interface FleetApi {

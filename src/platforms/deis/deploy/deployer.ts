@@ -1,4 +1,4 @@
-import { refuse } from '../../../core/model/appRules';
+import { refuse } from '../../../core/model/apps/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/apps';

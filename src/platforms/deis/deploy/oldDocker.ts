@@ -2,7 +2,7 @@
 import { notFound } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { BuildFailure, parseDockerfile, wordsOf, type Instruction } from '../../../core/deploy/dockerfile/parse';
-import type { DockerfileProblem } from '../../../core/model/deployFailure';
+import type { DockerfileProblem } from '../../../core/model/deploys/deployFailure';
 import { readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
 import { readStages } from '../../../core/deploy/dockerfile/stages';
 

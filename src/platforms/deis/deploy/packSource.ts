@@ -4,7 +4,7 @@ import { keepValuesOfImage, type BuildWithoutFiles } from '../../../core/deploy/
 import { openProject } from '../../../core/deploy/guess/facts/project';
 import { findLostPassword } from '../../../core/deploy/pack/generatedSite';
 import { withoutIgnoredFiles } from '../../../core/deploy/pack/ignoredFiles';
-import { refuse } from '../../../core/model/appRules';
+import { refuse } from '../../../core/model/apps/appRules';
 import type { Deploy } from '../../../core/ports/apps';
 import type { PackedFolder } from '../../../core/ports/programs';
 import type { Run } from '../../../core/ports/step';

@@ -5,7 +5,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { OpenSshReader } from '../../../core/ssh/keys/privateKey';
 import { ed25519PublicLine, rsaPublicLine, sshString } from '../../../core/ssh/keys/sshFormat';
 import type { Run } from '../../../core/ports/step';
-import { pushKeySecret } from '../../../core/model/secretKeys';
+import { pushKeySecret } from '../../../core/model/cluster/secretKeys';
 
 const generate = promisify(generateKeyPair);
 const CURVE = 'nistp256';

@@ -1,7 +1,7 @@
-import type { ClusterSpec } from '../../../core/model/cluster';
-import type { GuideStep } from '../../../core/model/guideSteps';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import { isRunning } from '../../../core/model/units';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
+import type { GuideStep } from '../../../core/model/cluster/guideSteps';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import { isRunning } from '../../../core/model/cluster/units';
 import { BUILDER, plannedRouters, platformUnits, SWAP_UNIT } from './platformUnits';
 import type { Unit } from './units';
 

@@ -1,5 +1,5 @@
-import type { UnitNames } from '../../../core/model/snapshot';
-import { isDeisUnit } from '../../../core/model/units';
+import type { UnitNames } from '../../../core/model/cluster/snapshot';
+import { isDeisUnit } from '../../../core/model/cluster/units';
 
 /** The units that `deisctl install platform` creates (Deis 1.13, deisctl/cmd/cmd.go). */
 

@@ -1,4 +1,4 @@
-import type { PlatformPorts } from '../../../core/model/exposure';
+import type { PlatformPorts } from '../../../core/model/cluster/exposure';
 import { HTTP_PORT, HTTPS_PORT } from '../../../core/model/network';
 
 /** The routers forward it to deis-builder, for `git push`. */

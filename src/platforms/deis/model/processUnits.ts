@@ -1,6 +1,6 @@
-import type { Process, ProcessId, ProcessState } from '../../../core/model/processes';
-import type { ObservedUnit, UnitInstance } from '../../../core/model/snapshot';
-import { conditionOf } from '../../../core/model/units';
+import type { Process, ProcessId, ProcessState } from '../../../core/model/apps/processes';
+import type { ObservedUnit, UnitInstance } from '../../../core/model/cluster/snapshot';
+import { conditionOf } from '../../../core/model/cluster/units';
 
 /** The controller names the unit of a process `myapp_v2.web.1.service`. Undefined for any other unit. */
 export function parseProcessUnit(unitName: string): ProcessId | undefined {

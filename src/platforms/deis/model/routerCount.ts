@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { highestRouter } from './platformUnits';
 
 /**

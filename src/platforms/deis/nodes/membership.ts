@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import type { Membership } from '../../../core/ports/nodes';
 import { inScope, type Step } from '../../../core/ports/step';
 import { baseOf } from '../bases/base';

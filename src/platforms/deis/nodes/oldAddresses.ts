@@ -1,4 +1,4 @@
-import { clusterTag } from '../../../core/model/cluster';
+import { clusterTag } from '../../../core/model/cluster/cluster';
 import type { Run } from '../../../core/ports/step';
 import { getKey } from '../clients/anyNode';
 import type { EtcdMember } from '../clients/etcdApi';

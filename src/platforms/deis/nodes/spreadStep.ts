@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import { hasStopped, isRunning, withoutSuffix } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import { hasStopped, isRunning, withoutSuffix } from '../../../core/model/cluster/units';
 import { SILENCE_MS, waitForValue } from '../../../core/steps/poll';
 import { record, unverified, type Run, type Step } from '../../../core/ports/step';
 import { getUnit, putUnit } from '../clients/anyNode';

@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { joinNames } from '../../../core/model/format';
 import { obstacle, warning, type Obstacle, type Verdict } from '../../../core/model/obstacles';
 import type { Finding } from '../../../core/ports/provider';
@@ -6,7 +6,7 @@ import type { Downloads, Findings } from '../../../core/ports/platformTraits';
 import { baseOf } from '../bases/base';
 import { BUILDER_BASE_IMAGE, platformImages, type NeededImage } from '../model/platformImages';
 import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';
-import { isBilled } from '../../../core/model/providers';
+import { isBilled } from '../../../core/model/providers/providers';
 import { isRelease } from './rules';
 
 /** What the nodes download while a cluster is set up. */

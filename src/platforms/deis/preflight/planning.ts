@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { plain } from '../../../core/preflight/planDocument';
 import { baseOf, COREOS_IMAGE, DEBIAN_IMAGE } from '../bases/base';
@@ -7,7 +7,7 @@ import { MIN_DISK_GB } from '../setup/diskSize';
 import { downloads } from './outsideRules';
 import { checkContents, checkSwapFits, checkValues } from './rules';
 import { SWAP_UNIT } from '../model/platformUnits';
-import { isSimulated } from '../../../core/model/providers';
+import { isSimulated } from '../../../core/model/providers/providers';
 
 /** The release of the unit files, whichever release of the images is chosen. */
 const UNITS_RELEASE = '1.13.4';

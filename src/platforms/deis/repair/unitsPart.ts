@@ -1,5 +1,5 @@
 import { joinNames } from '../../../core/model/format';
-import { conditionOf } from '../../../core/model/units';
+import { conditionOf } from '../../../core/model/cluster/units';
 import { SILENCE_MS, waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Part, Repairs } from '../../../core/ports/nodes';

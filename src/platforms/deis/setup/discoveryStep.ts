@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { discoveryUrlSecret } from '../../../core/model/cluster/secretKeys';
 import type { Step } from '../../../core/ports/step';
 
 /**

@@ -1,7 +1,7 @@
 import { outdatedRecords, noticeLostQuorum } from '../../../core/provision/explain';
 import { ClusterError, type Remedy } from '../../../core/model/errors';
 import { memberOf, quorumSize } from '../../../core/model/quorum';
-import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { discoveryUrlSecret } from '../../../core/model/cluster/secretKeys';
 import { runCommand, isFolder, readLine } from '../../../core/ssh/command';
 import { describeFullDisk } from '../../../core/ssh/freeDisk';
 import { lastJournalLines } from '../../../core/ssh/journalctl';

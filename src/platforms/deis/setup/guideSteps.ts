@@ -1,5 +1,11 @@
-import { GUIDE_STEPS, missingStep, nextStepOf, type GuideStep, type GuideStepId } from '../../../core/model/guideSteps';
-import { clusterName } from '../../../core/model/names';
+import {
+  GUIDE_STEPS,
+  missingStep,
+  nextStepOf,
+  type GuideStep,
+  type GuideStepId,
+} from '../../../core/model/cluster/guideSteps';
+import { clusterName } from '../../../core/model/cluster/names';
 import type { Run, Step } from '../../../core/ports/step';
 import { runCommand, succeeds } from '../../../core/ssh/command';
 import { readPrivateKey } from '../../../core/ssh/keys/privateKey';

@@ -1,7 +1,7 @@
 import { readBootstrapSecret, readFirstLogin } from '../../../core/ssh/keys/firstLogin';
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { HTTP_PORT } from '../../../core/model/network';
-import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { discoveryUrlSecret } from '../../../core/model/cluster/secretKeys';
 import { nodeNamed, withNode } from '../../../core/ssh/nodes';
 import type { BootCondition, PlatformSetup } from '../../../core/ports/platform';
 import type { Run, Step } from '../../../core/ports/step';

@@ -1,8 +1,8 @@
-import { describeUnfinished } from '../../../core/model/describeChange';
+import { describeUnfinished } from '../../../core/model/cluster/describeChange';
 import { ClusterError, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
-import type { JournalNode } from '../../../core/model/journal';
-import { isRunning } from '../../../core/model/units';
+import type { JournalNode } from '../../../core/model/cluster/journal';
+import { isRunning } from '../../../core/model/cluster/units';
 import { onAnyNode, withNode } from '../../../core/ssh/nodes';
 import { readUpTimes } from '../../../core/ssh/systemctl';
 import { SILENCE_MS } from '../../../core/steps/poll';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
-import { hasStopped } from '../../../core/model/units';
+import { hasStopped } from '../../../core/model/cluster/units';
 import { SILENCE_MS, waitForNone } from '../../../core/steps/poll';
 import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';

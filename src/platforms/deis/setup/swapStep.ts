@@ -1,6 +1,6 @@
-import { hasWholeSwap } from '../../../core/model/cluster';
+import { hasWholeSwap } from '../../../core/model/cluster/cluster';
 import { ClusterError } from '../../../core/model/errors';
-import { isRunning } from '../../../core/model/units';
+import { isRunning } from '../../../core/model/cluster/units';
 import { runCommand } from '../../../core/ssh/command';
 import { freeDiskMb } from '../../../core/ssh/freeDisk';
 import { lastJournalLines } from '../../../core/ssh/journalctl';

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 import { runCommand } from '../../../core/ssh/command';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { isNodeFailure, withNode } from '../../../core/ssh/nodes';

@@ -1,6 +1,6 @@
-import type { Journal } from '../../../core/model/journal';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import { isRunning } from '../../../core/model/units';
+import type { Journal } from '../../../core/model/cluster/journal';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import { isRunning } from '../../../core/model/cluster/units';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import { hasFailed, isDeisUnit, isRestarting, isRunning } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import { hasFailed, isDeisUnit, isRestarting, isRunning } from '../../../core/model/cluster/units';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
 import { Stopwatch } from '../../../core/steps/stopwatch';

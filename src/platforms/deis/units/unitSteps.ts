@@ -1,7 +1,7 @@
 import { noticeLostQuorum } from '../../../core/provision/explain';
 import { ClusterError, notFound } from '../../../core/model/errors';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import { hasStopped, isRunning } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import { hasStopped, isRunning } from '../../../core/model/cluster/units';
 import { runCommand } from '../../../core/ssh/command';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { onAnyNode, withNode } from '../../../core/ssh/nodes';

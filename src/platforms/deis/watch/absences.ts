@@ -1,4 +1,4 @@
-import type { NodeSnapshot } from '../../../core/model/snapshot';
+import type { NodeSnapshot } from '../../../core/model/cluster/snapshot';
 import type { Look, UnitView } from '../../../core/ports/units';
 import type { FleetSeen } from './fleetSeen';
 

@@ -1,7 +1,7 @@
 import type { Unit } from '../model/units';
 import { keyOf } from './crashes';
 import type { FleetSeen } from './fleetSeen';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 
 /** A unit that moves is loaded for 2 to 10 s before fleet starts it. After a boot it also waits for Docker. */
 const MAX_ARRIVAL_MS = 60_000;

@@ -1,6 +1,6 @@
-import { conditionOf, isDeisUnit, isRestarting, isRunning } from '../../../core/model/units';
+import { conditionOf, isDeisUnit, isRestarting, isRunning } from '../../../core/model/cluster/units';
 import type { CrashSeen } from './fleetSeen';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 
 /**
  * Crashes by unit and machine. A unit that crashes a second after each start is `active running` in one of six checks, so

@@ -1,8 +1,8 @@
 import { BUILDER, isPlatformUnit, isStateful, platformUnits } from '../model/platformUnits';
-import type { ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { joinNames } from '../../../core/model/format';
 import { wantedRouters } from '../model/routerCount';
-import type { PlatformSnapshot } from '../../../core/model/snapshot';
+import type { PlatformSnapshot } from '../../../core/model/cluster/snapshot';
 import type { FleetSeen } from './fleetSeen';
 import type { UnitView } from '../../../core/ports/units';
 

@@ -1,6 +1,6 @@
-import { hasWholeSwap } from '../../../core/model/cluster';
-import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
-import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/units';
+import { hasWholeSwap } from '../../../core/model/cluster/cluster';
+import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/cluster/snapshot';
+import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/cluster/units';
 import type { UnitView, Units } from '../../../core/ports/units';
 import { defaultDomain } from '../../../core/ssh/readDomain';
 import { hasSwapUnit } from '../bases/shared/swapUnit';

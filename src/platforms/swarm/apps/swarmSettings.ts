@@ -7,8 +7,8 @@ import {
   domainProblem,
   networkProblem,
 } from '../../../protocol/rules';
-import { refuse } from '../../../core/model/appRules';
-import type { AppSettings } from '../../../core/model/appSettings';
+import { refuse } from '../../../core/model/apps/appRules';
+import type { AppSettings } from '../../../core/model/apps/appSettings';
 import type { AppSettingsSupport } from '../../../core/ports/apps';
 import { callCluster, onOneAgent } from '../client';
 import { changeApp } from './swarmApps';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { databaseNameOf, ungroup } from '../../../protocol/database/apps';
 import { NodeStatus } from '../../../protocol';
-import type { DatabaseSnapshot } from '../../../core/model/database';
+import type { DatabaseSnapshot } from '../../../core/model/data/database';
 
 /** What one node says about the database. */
 export const DatabaseSeen = v.pick(NodeStatus, ['address', 'database', 'appDatabases', 'backups']);

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { registryLoginsSecret } from '../../../core/model/secretKeys';
+import { registryLoginsSecret } from '../../../core/model/cluster/secretKeys';
 import { parseReply } from '../../../core/parse/reply';
 import type { DeployContext, RegistryLogin } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';

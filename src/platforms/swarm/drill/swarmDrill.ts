@@ -2,8 +2,8 @@ import { UNITS } from '../../../protocol';
 import type { DrillSupport } from '../../../core/ports/platform';
 import { callAgent, readStatus } from '../client';
 import { toProcessId } from '../watch/unitNames';
-import type { UnitInstance } from '../../../core/model/snapshot';
-import type { Process } from '../../../core/model/processes';
+import type { UnitInstance } from '../../../core/model/cluster/snapshot';
+import type { Process } from '../../../core/model/apps/processes';
 
 const running = (name: string, machineId: string): UnitInstance => ({
   name,

@@ -3,7 +3,7 @@ import { readMemberStatus, type MemberStatus } from '../../../core/provision/mem
 import { forecastVotes } from '../../../core/nodes/forecastVotes';
 import { hasLeft, leavingOf } from '../../../core/nodes/oldMachine';
 import { ClusterError } from '../../../core/model/errors';
-import type { JournalNode } from '../../../core/model/journal';
+import type { JournalNode } from '../../../core/model/cluster/journal';
 import { withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';
 import type { ChangeVotes, Membership } from '../../../core/ports/nodes';

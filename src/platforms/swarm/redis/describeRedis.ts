@@ -1,4 +1,4 @@
-import type { RedisSnapshot } from '../../../core/model/redis';
+import type { RedisSnapshot } from '../../../core/model/data/redis';
 import type { RedisStatus } from '../../../protocol/redis';
 
 interface Node {

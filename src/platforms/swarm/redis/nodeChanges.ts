@@ -1,5 +1,5 @@
 /** The part of Redis in changes of nodes. The agents install and copy it by themselves, so the extension only waits. */
-import { findRedisShortage, spareCopies } from '../../../core/model/redis';
+import { findRedisShortage, spareCopies } from '../../../core/model/data/redis';
 import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import { unverified, type Run, type Step } from '../../../core/ports/step';

@@ -1,4 +1,4 @@
-import type { PlatformPorts } from '../../../core/model/exposure';
+import type { PlatformPorts } from '../../../core/model/cluster/exposure';
 import type { PlatformSetup } from '../../../core/ports/platform';
 import { inScope, record, type Run, type Step } from '../../../core/ports/step';
 import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';

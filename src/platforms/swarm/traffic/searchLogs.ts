@@ -6,7 +6,7 @@ import {
   type FoundLines,
   type LogFilter,
   type LogGap,
-} from '../../../core/model/traffic';
+} from '../../../core/model/apps/traffic';
 import { lastByTime } from '../../../core/parse/appLog';
 import type { Run } from '../../../core/ports/step';
 import type { Result } from '../../../protocol';

@@ -3,7 +3,7 @@ import { UPLOAD_PATH } from '../../../protocol';
 import { HANDOVER_VERSION } from '../../../protocol/redis';
 import { Misfits, UPDATE_UNIT } from '../../../protocol/upkeep';
 import { commandFailed } from '../../../core/model/errors';
-import type { Misfit } from '../../../core/model/misfits';
+import type { Misfit } from '../../../core/model/apps/misfits';
 import { exitFailure } from '../../../core/ssh/command';
 import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';

@@ -1,12 +1,12 @@
 import { UNITS } from '../../../protocol';
-import { findRedisTrouble } from '../../../core/model/redis';
+import { findRedisTrouble } from '../../../core/model/data/redis';
 import { describeRedis } from '../redis/describeRedis';
 import { joinNames } from '../../../core/model/format';
-import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/snapshot';
+import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/cluster/snapshot';
 import type { Units, UnitView } from '../../../core/ports/units';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
 import { describeDatabase } from '../database/describeDatabase';
-import { processName, type Process } from '../../../core/model/processes';
+import { processName, type Process } from '../../../core/model/apps/processes';
 
 const PARTS: readonly string[] = Object.values(UNITS);
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { publicProcessName, type ProcessId } from '../../../core/model/processes';
-import type { NodeUpkeep } from '../../../core/model/snapshot';
+import { publicProcessName, type ProcessId } from '../../../core/model/apps/processes';
+import type { NodeUpkeep } from '../../../core/model/cluster/snapshot';
 import { Container, type NodeStatus } from '../../../protocol';
 import { AlertStatus } from '../../../protocol/alerts';
 import { AppWarning } from '../../../protocol/checks';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { withoutDismissed } from '../../../core/model/checks';
+import { withoutDismissed } from '../../../core/model/apps/checks';
 import type { Look, UnitWatch } from '../../../core/ports/units';
 import { UNITS, type App, type NodeStatus, type Part } from '../../../protocol';
 import { recentEnds } from '../../../protocol/recentEnds';

@@ -1,7 +1,7 @@
 import { UNITS, type Process } from '../../../protocol';
-import type { UnitNames } from '../../../core/model/snapshot';
-import { withoutSuffix } from '../../../core/model/units';
-import type { ProcessId } from '../../../core/model/processes';
+import type { UnitNames } from '../../../core/model/cluster/snapshot';
+import { withoutSuffix } from '../../../core/model/cluster/units';
+import type { ProcessId } from '../../../core/model/apps/processes';
 
 export const SWARM_UNIT_NAMES: UnitNames = {
   work: 'processes',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { failedInReleaseCommand } from '../../../../src/core/model/releaseCommands';
+import { failedInReleaseCommand } from '../../../../src/core/model/deploys/releaseCommands';
 import { deployPlan, edit } from '../../deploy/firstDeploy';
 import { createRepository, remoteAt } from '../../git/userGit';
 import { context } from '../../rig/window';

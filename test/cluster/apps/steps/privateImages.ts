@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { registryLoginsSecret } from '../../../../src/core/model/secretKeys';
+import { registryLoginsSecret } from '../../../../src/core/model/cluster/secretKeys';
 import { eventually } from '../../rig/eventually';
 import { PRIVATE_IMAGE } from '../../rig/privateImage.mjs';
 import { context, secretsOf, storageOf } from '../../rig/window';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { toPublicSnapshot } from '../../../../src/core/model/publicSnapshot';
+import { toPublicSnapshot } from '../../../../src/core/model/cluster/publicSnapshot';
 import type { ShellChannel } from '../../../../src/core/ports/nodeConnection';
 import { eventually } from '../../rig/eventually';
 import { context, openOperator } from '../../rig/window';

@@ -6,7 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { after, describe, it } from 'node:test';
-import { withRelease } from '../../../../src/agent/apps/releases';
+import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { createAppRecord, updateApp } from '../../../../src/agent/cluster/appRecord';
 import { newId } from '../../../../src/agent/cluster/recordStore';
 import { storeRelease } from '../../../../src/agent/cluster/releaseRecord';

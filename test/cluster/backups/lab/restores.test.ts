@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { beforeEach, describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
-import { sparePasswordOf } from '../../../../src/agent/apps/spareLogin';
+import { sparePasswordOf } from '../../../../src/agent/apps/values/spareLogin';
 import { createSpareScript } from '../../../../src/agent/database/apps/spareRole';
 import { dropKept, dropLeftovers, listKept } from '../../../../src/agent/restore/database/keptData';
 import { load, restoreKept } from '../../../../src/agent/restore/database/restore';

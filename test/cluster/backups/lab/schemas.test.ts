@@ -1,8 +1,8 @@
 /** A project's own SQL files in an empty database, with Debian's PostgreSQL. */
 import assert from 'node:assert/strict';
 import { after, beforeEach, describe, it } from 'node:test';
-import { COUNT_RELATIONS } from '../../../../src/agent/apps/emptyDatabase';
-import { readSqlRecord } from '../../../../src/agent/apps/sqlRecord';
+import { COUNT_RELATIONS } from '../../../../src/agent/apps/sql/emptyDatabase';
+import { readSqlRecord } from '../../../../src/agent/apps/sql/sqlRecord';
 import { applySchema } from '../../../../src/agent/database/dumps/applySchema';
 import { ALLOW_MODDATETIME } from '../../../../src/agent/database/moddatetime';
 import { runSql, SOCKET_ENV, whileHolding } from '../../../../src/agent/database/sql';

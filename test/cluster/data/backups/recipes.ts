@@ -1,7 +1,7 @@
 /** Runs the recipes of docs/restore.md as they are written. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import type { Bucket } from '../../../../src/core/model/backups';
+import type { Bucket } from '../../../../src/core/model/data/backups';
 import { POSTGRES_PROGRAMS } from '../../../../src/protocol/database/server';
 import { run } from '../../../base/program';
 import { restic } from '../../rig/oldBackups';

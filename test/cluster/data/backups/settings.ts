@@ -1,7 +1,7 @@
 /** The bucket, its key and the passphrase. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync } from 'node:fs';
-import { backupPassphraseSecret } from '../../../../src/core/model/secretKeys';
+import { backupPassphraseSecret } from '../../../../src/core/model/cluster/secretKeys';
 import { eventually } from '../../rig/eventually';
 import { stage } from '../../rig/stage';
 import { context, secretsOf, storageOf } from '../../rig/window';

@@ -1,7 +1,7 @@
 /** What an app can reach and hold, and what stays for others. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { connectionsOfApp } from '../../../../src/core/model/database';
+import { connectionsOfApp } from '../../../../src/core/model/data/database';
 import { leavesReleaseCommand } from '../../../../src/core/model/errors';
 import { DATABASE_PORTS, DATABASE_PROXY } from '../../../../src/protocol/database/server';
 import { visit } from '../../apps/apps';

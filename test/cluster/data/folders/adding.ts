@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { listObjects } from '../../../../src/agent/folders/bucket';
-import { LOCAL_VOLUME } from '../../../../src/core/model/folders';
+import { LOCAL_VOLUME } from '../../../../src/core/model/data/folders';
 import { deploy, siteOf } from '../../apps/apps';
 import { GALLERY, GALLERY_SOURCE, MEDIA } from '../../observers/uploads';
 import { eventually } from '../../rig/eventually';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { tokenSecret } from '../../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../../src/core/model/cluster/secretKeys';
 import type { Operator } from '../../../../src/core/operator';
 import { deploy, siteOf } from '../../apps/apps';
 import { makeBackupDue, sqlAsApp, sqlOn, waitForDatabase } from '../../rig/database';

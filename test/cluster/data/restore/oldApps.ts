@@ -1,7 +1,7 @@
 /** The two apps of the cluster that will be lost. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import type { Bucket } from '../../../../src/core/model/backups';
+import type { Bucket } from '../../../../src/core/model/data/backups';
 import { deploy, siteOf } from '../../apps/apps';
 import { deployWritten, fixturePath } from '../../deploy/written';
 import { sqlAsApp } from '../../rig/database';

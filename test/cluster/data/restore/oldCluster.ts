@@ -1,7 +1,7 @@
 /** The cluster that is backed up and then destroyed. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster';
+import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { parsePublicKey } from '../../../../src/core/model/publicKey';
 import { generateHostKey } from '../../../../src/core/ssh/keys/firstLogin';
 import { startReceiver } from '../../../webhookReceiver';

@@ -1,7 +1,7 @@
 /** Restore Cluster on nodes that have neither PostgreSQL nor Redis yet. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { sqlAsApp } from '../../rig/database';
 import { visitRouter } from '../../rig/visitRouter';
 import { context } from '../../rig/window';

@@ -1,7 +1,7 @@
 /** The app `site` has rows, keys and files in a small image, so it is the one that is restored again and again. */
 import assert from 'node:assert/strict';
-import type { Bucket } from '../../../../src/core/model/backups';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { Bucket } from '../../../../src/core/model/data/backups';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { sqlAsApp } from '../../rig/database';
 import { context, type OpenCluster } from '../../rig/window';
 import { runInApp } from '../cluster';

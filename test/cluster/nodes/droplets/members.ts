@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { deletingData, waitForDatabase } from '../../rig/database';
 import { eventuallyInCloud } from '../../rig/eventually';
 import { context } from '../../rig/window';

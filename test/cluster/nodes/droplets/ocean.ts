@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { createClock } from '../../../../src/adapters/net/clock';
-import { tokenSecret } from '../../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../../src/core/model/cluster/secretKeys';
 import { JournalFolder } from '../../../../src/core/steps/journalFile';
 import { createCloudApi } from '../../../../src/providers/digitalocean/cloudApi';
 import { startDigitalOcean } from '../../rig/digitalOcean';

@@ -1,8 +1,8 @@
 /** Update Nodes, and the weekly window. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { WEEKDAYS } from '../../../../src/core/model/reboots';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import { WEEKDAYS } from '../../../../src/core/model/cluster/reboots';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { onMessage } from '../../../onMessage';
 import { askAgent, sqlOn, waitForDatabase } from '../../rig/database';
 import { eventually, eventuallyInCloud, whenFree } from '../../rig/eventually';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster';
+import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { run } from '../../../base/program';
 import { context } from '../../rig/window';
 import { openNodes } from './cluster';

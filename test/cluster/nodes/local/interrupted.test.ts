@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { onMessage } from '../../../onMessage';
 import { visit } from '../../apps/apps';
 import { eventually } from '../../rig/eventually';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Bucket } from '../../../../src/core/model/backups';
+import type { Bucket } from '../../../../src/core/model/data/backups';
 import { deploy, siteOf } from '../../apps/apps';
 import { deletingData } from '../../rig/database';
 import { eventually } from '../../rig/eventually';

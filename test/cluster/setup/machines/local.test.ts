@@ -4,7 +4,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster';
+import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { isRefused } from '../../../../src/core/model/errors';
 import { appPortAt, appPortOf } from '../../../../src/providers/local/addresses';
 import { checkBoot, explainNoLogin } from '../../../../src/providers/local/checkBoot';

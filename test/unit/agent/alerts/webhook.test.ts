@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
 import { writeTestMessage } from '../../../../src/agent/alerts/messages';
 import { sendMessage } from '../../../../src/agent/alerts/webhook';
-import { ALERT_FORMATS, alertSettingsProblem, detectFormat } from '../../../../src/core/model/alerts';
+import { ALERT_FORMATS, alertSettingsProblem, detectFormat } from '../../../../src/core/model/cluster/alerts';
 import { startReceiver } from '../../../webhookReceiver';
 
 const NAME = `<!channel> @everyone [a](https://example.com) *é*\r\n${'.'.repeat(5_000)}`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { changeApp } from '../../../../src/agent/apps/change';
+import { changeApp } from '../../../../src/agent/apps/changes/change';
 import { AppChecks, checkApp } from '../../../../src/agent/checks/checkApps';
 import { copyData } from '../../../../src/agent/checks/copyData';
 import { findUnusedVariable } from '../../../../src/agent/checks/look';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { changeApp } from '../../../../src/agent/apps/change';
+import { changeApp } from '../../../../src/agent/apps/changes/change';
 import { FailureWatch } from '../../../../src/agent/checks/failureWatch';
 import { warningsOf } from '../../../../src/agent/checks/warnings';
 import { readApp, updateApp } from '../../../../src/agent/cluster/appRecord';

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { judgeRedirect } from '../../../../src/agent/apps/redirects';
 import type { Routing } from '../../../../src/agent/router/routes';
 import { describeFirstPage } from '../../../../src/core/deploy/release/deployNotes';
-import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
+import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 
 const routes = ['shop', 'blog'].map((app) => ({
   app,

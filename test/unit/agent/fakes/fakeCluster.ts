@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
-import { withRelease } from '../../../../src/agent/apps/releases';
+import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { addressesOf, ClusterView } from '../../../../src/agent/cluster/clusterView';
 import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agent/cluster/peers';
 import { createAppRecord, updateApp, type AppRecord } from '../../../../src/agent/cluster/appRecord';

@@ -11,7 +11,7 @@ import {
   clusterSecrets,
   privateKeySecret,
   tokenSecret,
-} from '../../../../src/core/model/secretKeys';
+} from '../../../../src/core/model/cluster/secretKeys';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';
 import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 import { FakeSecrets } from '../../fakes/fakeWorld';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster';
+import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../../src/core/operator';
-import { tokenSecret } from '../../../../src/core/model/secretKeys';
+import { tokenSecret } from '../../../../src/core/model/cluster/secretKeys';
 import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 

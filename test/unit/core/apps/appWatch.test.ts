@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { createClock } from '../../../../src/adapters/net/clock';
-import type { Certificate } from '../../../../src/core/model/https';
+import type { Certificate } from '../../../../src/core/model/apps/https';
 import { AppWatch } from '../../../../src/core/apps/appWatch';
 import { ClusterError } from '../../../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import type { PlatformApps } from '../../../../src/core/ports/apps';
 import { readDetails } from '../../../../src/platforms/deis/apps/appDetails';
 import { unitSeen } from '../../../samples';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AppList } from '../../../../src/core/dashboard/historyOperations';
 import type { Answers } from '../../../../src/core/dashboard/measure';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { FakeTime } from '../watch/fakeTime';
 
 const { signal } = new AbortController();

@@ -5,7 +5,7 @@ import net, { type AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { measure, routersOf } from '../../../../src/core/dashboard/measure';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import type { Provider } from '../../../../src/core/ports/provider';
 import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';

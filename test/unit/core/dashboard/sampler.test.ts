@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Answers } from '../../../../src/core/dashboard/measure';
 import type { Sample } from '../../../../src/core/dashboard/sample';
 import { Sampler } from '../../../../src/core/dashboard/sampler';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
 import { DEIS } from '../../../software';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { chooseDeployment } from '../../../../src/core/deploy/flow/chooseDeployment';
 import type { Flow } from '../../../../src/core/deploy/flow/shared/flow';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { DEIS } from '../../../software';
 
 it("A deploy to Deis V1 says that the folder's deis.jsonc does not apply there", async () => {

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/deploy/env/interpolate';
-import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
+import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv, type Files } from './plans';
 

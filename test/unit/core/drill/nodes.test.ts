@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { checkChosenNodes, chooseWorstNodes } from '../../../../src/core/drill/chooseNodes';
 import { chooseApp, findApps, type DrillUnit } from '../../../../src/core/drill/drillUnit';
 import { findMissing, findMoved, findWaiting, placementOf, type Placement } from '../../../../src/core/drill/moves';
-import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { drillSupport } from '../../../../src/platforms/deis/drill/drillSupport';
 import { DEIS } from '../../../software';
 import { unit } from './units';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AdaptiveTimeout } from '../../../../src/core/drill/adaptiveTimeout';
 import { areRoutersUp, findRouterSites } from '../../../../src/core/drill/webProbe';
-import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { unitSeen } from '../../../samples';
 import { DEIS } from '../../../software';
 import { FakeClock } from '../../fakes/fakeClock';

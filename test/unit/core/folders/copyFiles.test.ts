@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { copyOut } from '../../../../src/core/folders/copyFiles';
-import type { FolderEntry } from '../../../../src/core/model/folders';
+import type { FolderEntry } from '../../../../src/core/model/data/folders';
 import type { SharedFolders } from '../../../../src/core/ports/folders';
 import type { Run } from '../../../../src/core/ports/step';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findGitAddresses } from '../../../../src/core/git/gitAddress';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import type { GitServer } from '../../../../src/core/ports/apps';
 import type { Run } from '../../../../src/core/ports/step';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createHttpsOperations } from '../../../../src/core/https/httpsOperations';
 import type { OperatorParts } from '../../../../src/core/operations/operatorParts';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
 import { swarmPlatform } from '../../../../src/platforms/swarm/platform';
 

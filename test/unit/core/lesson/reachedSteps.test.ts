@@ -8,7 +8,7 @@ import {
   type LessonStep,
 } from '../../../../src/core/lesson/reachedSteps';
 import { failureTolerance, quorumSize } from '../../../../src/core/model/quorum';
-import type { ClusterSnapshot, ClusterState, NodeState } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, ClusterState, NodeState } from '../../../../src/core/model/cluster/snapshot';
 import { DEIS } from '../../../software';
 
 interface Seen {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseDomain } from '../../../../src/core/model/domain';
+import { parseDomain } from '../../../../src/core/model/apps/domain';
 
 describe('Domain of the platform', () => {
   it('A domain may have labels of digits only and two dashes in a row', () => {

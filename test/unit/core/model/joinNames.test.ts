@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { requireDomain } from '../../../../src/core/model/appRules';
+import { requireDomain } from '../../../../src/core/model/apps/appRules';
 import { joinNames } from '../../../../src/core/model/format';
 
 const names = (length: number): string[] => Array.from({ length }, (_, i) => `n${i + 1}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { freePrefix, newClusterId } from '../../../../src/core/model/names';
+import { freePrefix, newClusterId } from '../../../../src/core/model/cluster/names';
 
 describe('Prefix of a new cluster', () => {
   it('The requested prefix is used when no droplet has it', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { healthOf } from '../../../../src/core/model/units';
+import { healthOf } from '../../../../src/core/model/cluster/units';
 import { unitSeen } from '../../../samples';
 
 describe('The health of a unit', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { revokeAccessKey } from '../../../../src/agent/access/accessKeys';
-import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { privateKeySecret } from '../../../../src/core/model/cluster/secretKeys';
 import { readListedKeys } from '../../../../src/core/operations/listedKeys';
 import { fingerprintOf } from '../../../../src/core/ssh/keys/sshFormat';
 import { FakeSecrets } from '../../fakes/fakeWorld';

@@ -11,10 +11,10 @@ import { createClusterRecord } from '../../../../src/agent/cluster/clusterRecord
 import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../../../../src/agent/access/roster';
 import { AgentError } from '../../../../src/agent/errors';
 import { createOperator } from '../../../../src/core/createOperator';
-import type { SshKey } from '../../../../src/core/model/cloud';
+import type { SshKey } from '../../../../src/core/model/providers/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { newJournal, type Journal } from '../../../../src/core/model/journal';
-import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { newJournal, type Journal } from '../../../../src/core/model/cluster/journal';
+import { privateKeySecret } from '../../../../src/core/model/cluster/secretKeys';
 import { publicKeyOf } from '../../../../src/core/operations/listedKeys';
 import { JournalFile, JournalFolder } from '../../../../src/core/steps/journalFile';
 import type { Clock } from '../../../../src/core/ports/host';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mergeRecords } from '../../../../src/core/operations/mergeRecords';
-import { newJournal, type Journal } from '../../../../src/core/model/journal';
+import { newJournal, type Journal } from '../../../../src/core/model/cluster/journal';
 import { SPEC } from '../../../samples';
 
 /** A finished cluster whose nodes have these droplets, in this order. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { updateShared } from '../../../../src/agent/access/roster';
-import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { privateKeySecret } from '../../../../src/core/model/cluster/secretKeys';
 import { OWN_KEY } from '../../fakes/harness';
 import { Computers, context, ID } from './computers';
 

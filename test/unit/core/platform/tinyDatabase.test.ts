@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import { describe, it, type TestContext } from 'node:test';
 import { listenOnLoopback } from '../../../../src/adapters/net/listenOnLoopback';
 import { createOperator } from '../../../../src/core/createOperator';
-import type { DatabaseSnapshot } from '../../../../src/core/model/database';
+import type { DatabaseSnapshot } from '../../../../src/core/model/data/database';
 import type { Databases } from '../../../../src/core/ports/database';
 import type { Platform } from '../../../../src/core/ports/platform';
 import { createObserver } from '../../../../src/core/watch/observer';

@@ -4,12 +4,12 @@ import os from 'node:os';
 import path from 'node:path';
 import { it } from 'node:test';
 import { createOperator } from '../../../../src/core/createOperator';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
-import type { Misfit } from '../../../../src/core/model/misfits';
+import type { Misfit } from '../../../../src/core/model/apps/misfits';
 import type { NodeUpdates } from '../../../../src/core/ports/nodes';
 
 const TINY: ClusterSpec = {

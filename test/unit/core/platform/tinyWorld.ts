@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import * as v from 'valibot';
-import type { Machine } from '../../../../src/core/model/cloud';
+import type { Machine } from '../../../../src/core/model/providers/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { quorumSize } from '../../../../src/core/model/quorum';
 import { leavingOf } from '../../../../src/core/nodes/oldMachine';
@@ -12,8 +12,8 @@ import type { Provider } from '../../../../src/core/ports/provider';
 import { inScope, type Step } from '../../../../src/core/ports/step';
 import type { UnitWatch } from '../../../../src/core/ports/units';
 import { FakeClock } from '../../fakes/fakeClock';
-import type { UnitInstance } from '../../../../src/core/model/snapshot';
-import type { Process } from '../../../../src/core/model/processes';
+import type { UnitInstance } from '../../../../src/core/model/cluster/snapshot';
+import type { Process } from '../../../../src/core/model/apps/processes';
 
 /** Fails the test if core reads anything of it. */
 export const unused = <T extends object>(name: string): T =>

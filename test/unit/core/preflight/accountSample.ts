@@ -1,6 +1,6 @@
-import type { Account, Image, Region, Size } from '../../../../src/core/model/cloud';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { Account, Image, Region, Size } from '../../../../src/core/model/providers/cloud';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import type { OutsideApi, Provider } from '../../../../src/core/ports/provider';
 import { SPEC as GUIDE_SPEC } from '../../../samples';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { previewPlan } from '../../../../src/core/preflight/preview';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { askable, context, SPEC } from './accountSample';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';

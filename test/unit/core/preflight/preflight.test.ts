@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Account } from '../../../../src/core/model/cloud';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import type { Account } from '../../../../src/core/model/providers/cloud';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Obstacle } from '../../../../src/core/model/obstacles';
 import type { Finding } from '../../../../src/core/ports/provider';

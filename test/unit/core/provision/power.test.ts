@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../src/core/operator';
 import type { MemberStatus } from '../../../../src/core/provision/memberStatus';
 import { forecastPowerOff } from '../../../../src/core/nodes/powerForecast';
-import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { privateKeySecret } from '../../../../src/core/model/cluster/secretKeys';
 import { onMessage } from '../../../onMessage';
 import { code, context, Harness } from '../../fakes/harness';
 import { SPEC } from '../../../samples';

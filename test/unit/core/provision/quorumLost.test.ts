@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
-import type { OperationContext } from '../../../../src/core/model/requests';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { onMessage } from '../../../onMessage';
 import { SPEC } from '../../../samples';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster';
+import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { toScene, type Scene } from '../../../../src/core/quorum/scene';
 import { compareScenes } from '../../../../src/core/quorum/changes';
 import { addLines, describeChange, findQuorumLoss, MAX_LINES } from '../../../../src/core/quorum/lines';

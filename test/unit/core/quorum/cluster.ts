@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { DEIS } from '../../../software';
 
 type Changes = Readonly<Record<number, Partial<NodeSnapshot>>>;

@@ -6,7 +6,7 @@ import { moveIfLost } from '../../../../src/core/reservedIp/moveReservedIp';
 import { routerAddresses } from '../../../../src/core/provision/dnsRecords/routerNodes';
 import { ReservedIpMove } from '../../../../src/core/drill/reservedIpMove';
 import { findMachines } from '../../../../src/core/provision/machines';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import type { Operator } from '../../../../src/core/operator';
 import { JournalFile } from '../../../../src/core/steps/journalFile';
 import type { NodeConnection } from '../../../../src/core/ports/nodeConnection';

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { newJournal, type Journal } from '../../../../src/core/model/journal';
+import { newJournal, type Journal } from '../../../../src/core/model/cluster/journal';
 import { JournalFile, JournalFolder } from '../../../../src/core/steps/journalFile';
 import { SPEC } from '../../../samples';
 

@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach } from 'node:test';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { createObserver } from '../../../../src/core/watch/observer';
 import type { Observer, TrackedCluster } from '../../../../src/core/watch/tracked';
 import { removeFolder } from '../../../integration/removeFolder';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../../src/core/model/errors';
 import { firewallSpec } from '../../../../src/core/provision/firewall';
-import type { Account, Machine, MachineAction, Firewall, Size } from '../../../../src/core/model/cloud';
+import type { Account, Machine, MachineAction, Firewall, Size } from '../../../../src/core/model/providers/cloud';
 import type { FleetMachine, Unit } from '../../../../src/platforms/deis/model/units';
 import type { Log } from '../../../../src/core/ports/host';
 import type { ExecResult, NodeConnection } from '../../../../src/core/ports/nodeConnection';
@@ -13,7 +13,7 @@ import { PRACTICE_SPEC } from '../../../samples';
 import { createClients, type Clients } from '../../../../src/platforms/deis/clients/clients';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
 import { DOMAIN_KEY } from '../../../../src/platforms/deis/clients/storedConfig';
-import type { UnitInstance } from '../../../../src/core/model/snapshot';
+import type { UnitInstance } from '../../../../src/core/model/cluster/snapshot';
 
 export const machineId = (i: number): string => String(i).repeat(32);
 /** Of the member on a node: `deis-3` has 3333333333333333. */

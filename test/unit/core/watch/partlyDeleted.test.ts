@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Journal } from '../../../../src/core/model/journal';
+import type { Journal } from '../../../../src/core/model/cluster/journal';
 import { clusterRow } from '../../../../src/ui/tree/clusterRow';
 import { describeState } from '../../../../src/ui/words';
 import { SPEC } from '../../../samples';

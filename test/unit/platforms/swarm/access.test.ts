@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, it } from 'node:test';
-import { newJournal } from '../../../../src/core/model/journal';
+import { newJournal } from '../../../../src/core/model/cluster/journal';
 import type { HttpRequest, NodeEndpoint } from '../../../../src/core/ports/nodeConnection';
 import type { Run } from '../../../../src/core/ports/step';
 import { swarmRoster } from '../../../../src/platforms/swarm/access/roster';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
-import { required, type Ability } from '../../../../src/core/model/abilities';
+import { required, type Ability } from '../../../../src/core/model/cluster/abilities';
 import { createAsk } from '../../../../src/core/operations/ask';
 import type { ExecOptions, NodeEndpoint } from '../../../../src/core/ports/nodeConnection';
 import type { PlatformRun } from '../../../../src/core/ports/platform';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
-import { findExposure } from '../../../../src/core/model/exposure';
+import { findExposure } from '../../../../src/core/model/cluster/exposure';
 import { findDenyingFirewall } from '../../../../src/core/provision/nodeTraffic';
 import { FirewallsReply } from '../../../../src/providers/digitalocean/replies';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { appsToShow } from '../../../../src/core/model/apps';
+import { appsToShow } from '../../../../src/core/model/cluster/apps';
 import { healthsOf, processesOf } from '../../../../src/ui/apps/appProcesses';
 import { unitSeen } from '../../../samples';
 import { inFleet } from '../../../software';

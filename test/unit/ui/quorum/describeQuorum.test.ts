@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { describeQuorum } from '../../../../src/ui/quorum/describeQuorum';
 import { ALONE, clusterOf, OFF, SILENT } from '../../core/quorum/cluster';
 

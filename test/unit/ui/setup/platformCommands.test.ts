@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import type { ClusterSpec } from '../../../../src/core/model/cluster';
-import type { GuideStep } from '../../../../src/core/model/guideSteps';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
+import type { GuideStep } from '../../../../src/core/model/cluster/guideSteps';
+import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import { openPorts } from '../../../../src/ui/admin/openPorts';
 import { platformCommand } from '../../../../src/ui/admin/platform';
 import type { Command, Services } from '../../../../src/ui/calls/services';

@@ -1,11 +1,11 @@
 /** Drafts the deis.jsonc of apps that run. */
 import path from 'node:path';
-import { APP_FILE, ifSaved } from '../../../model/appFile';
-import { refuse } from '../../../model/appRules';
+import { APP_FILE, ifSaved } from '../../../model/apps/appFile';
+import { refuse } from '../../../model/apps/appRules';
 import { ClusterError } from '../../../model/errors';
-import { currentBuild, plannedApp, type KeptPlan } from '../../../model/keptPlan';
-import { describeOrigin, seenFrom } from '../../../model/origin';
-import type { ClusterSnapshot } from '../../../model/snapshot';
+import { currentBuild, plannedApp, type KeptPlan } from '../../../model/deploys/keptPlan';
+import { describeOrigin, seenFrom } from '../../../model/deploys/origin';
+import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import { parseProcfile } from '../../../parse/procfile';
 import type { FolderReader } from '../../../ports/programs';
 import { readPorts } from '../../dockerfile/exposedPorts';

@@ -1,8 +1,8 @@
 /** The first deploy of a folder without a deis.jsonc. The guess only drafts that file, and the draft is deployed like any other. */
-import { hasAbility } from '../../../model/abilities';
-import { APP_FILE } from '../../../model/appFile';
+import { hasAbility } from '../../../model/cluster/abilities';
+import { APP_FILE } from '../../../model/apps/appFile';
 import { cancelled } from '../../../model/errors';
-import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import type { FolderSource } from '../../../ports/apps';
 import type { Choices } from '../../guess/plan/draftFolder';
 import { readPorts } from '../../dockerfile/exposedPorts';

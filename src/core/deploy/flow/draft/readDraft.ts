@@ -1,8 +1,8 @@
 /** Drafts the deis.jsonc of a folder, and compares that draft with the cluster. It changes nothing. */
-import { APP_FILE } from '../../../model/appFile';
-import { isDeployFailure } from '../../../model/deployFailure';
+import { APP_FILE } from '../../../model/apps/appFile';
+import { isDeployFailure } from '../../../model/deploys/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
-import { splitCommand, DEFAULT_SETTINGS } from '../../../model/appSettings';
+import { splitCommand, DEFAULT_SETTINGS } from '../../../model/apps/appSettings';
 import { isReadWith } from '../../env/ownRules';
 import { withProblems, type OwnChoice, type OwnValue } from '../../file/ownValues';
 import { refersToStore } from '../../file/references';

@@ -1,6 +1,6 @@
 /** The files that a coding agent starts from. It writes nothing. */
 import path from 'node:path';
-import { APP_FILE } from '../../../model/appFile';
+import { APP_FILE } from '../../../model/apps/appFile';
 import { ClusterError } from '../../../model/errors';
 import { findFile } from '../file/findFile';
 import { compareFile } from '../file/proposeFile';

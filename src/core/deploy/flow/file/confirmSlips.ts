@@ -1,4 +1,4 @@
-import { hasAbility } from '../../../model/abilities';
+import { hasAbility } from '../../../model/cluster/abilities';
 import { describeMisnamed } from '../../file/slips';
 import type { DeployRequest } from '../shared/deployment';
 import type { Flow } from '../shared/flow';

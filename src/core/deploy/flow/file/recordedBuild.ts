@@ -1,9 +1,9 @@
 /** Finds in a folder what a running app was built from. It changes nothing, and never takes another Dockerfile. */
 import path from 'node:path';
-import { APP_FILE } from '../../../model/appFile';
+import { APP_FILE } from '../../../model/apps/appFile';
 import { ignoring } from '../../../model/errors';
-import { currentBuild, type PlannedApp } from '../../../model/keptPlan';
-import { describeOrigin, seenFrom, type Origin } from '../../../model/origin';
+import { currentBuild, type PlannedApp } from '../../../model/deploys/keptPlan';
+import { describeOrigin, seenFrom, type Origin } from '../../../model/deploys/origin';
 import type { AppToDeploy, FolderSource } from '../../../ports/apps';
 import type { FolderReader } from '../../../ports/programs';
 import { readPorts } from '../../dockerfile/exposedPorts';

@@ -1,6 +1,6 @@
 /** Adds the stores of a deploy, when its builds have passed. Each step skips what exists, so it can run again after a failure. */
 import { addWanted } from '../../../database/addWanted';
-import type { MayErase } from '../../../model/diskLoss';
+import type { MayErase } from '../../../model/cluster/diskLoss';
 import type { NewStore } from '../../file/proposal';
 import type { Rollout } from '../../release/rollout';
 import type { AppInCluster } from './caller';

@@ -1,6 +1,6 @@
 /** The Dockerfiles that a deploy writes into the user's folder. */
 import { invalidInput } from '../../../model/errors';
-import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import { writeDraft, type WrittenDraft } from '../../guess/templates/writeDraft';
 import type { Flow } from './flow';
 

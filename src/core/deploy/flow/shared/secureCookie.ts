@@ -1,12 +1,12 @@
 /** Leads the user to HTTPS if an app's logins need it. */
 import { joinNames } from '../../../model/format';
-import { BROWSER_WILL_ASK } from '../../../model/https';
-import { needsDns } from '../../../model/providers';
+import { BROWSER_WILL_ASK } from '../../../model/apps/https';
+import { needsDns } from '../../../model/providers/providers';
 import type { Deployed } from '../../release/appDeploy';
 import { NO_CERTIFICATE } from '../../release/deployNotes';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';
-import { APP_FILE } from '../../../model/appFile';
+import { APP_FILE } from '../../../model/apps/appFile';
 import { refersToAddress } from '../../file/references';
 
 const READ_MS = 10_000;

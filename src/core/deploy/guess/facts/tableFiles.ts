@@ -1,5 +1,5 @@
 /** Reads the files that may create tables. They are often outside the folder of the app that is built. */
-import { byNumbers, TABLE_LIMITS } from '../../../model/tables';
+import { byNumbers, TABLE_LIMITS } from '../../../model/deploys/tables';
 import { findUnwalked, withoutComments } from './code';
 import { isPlainPath, type Project } from './project';
 import { isSqlName, SQL_SEARCH } from '../../sql/migrations';

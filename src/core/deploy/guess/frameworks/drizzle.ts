@@ -1,7 +1,7 @@
 import { findPackage } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import type { Framework } from './framework';
-import { DRIZZLE_PUSH } from '../../../model/releaseCommands';
+import { DRIZZLE_PUSH } from '../../../model/deploys/releaseCommands';
 
 /** With `strict`, `push` asks before any change. The container of a release command is thrown away, so its configuration can be changed. */
 const push = (config: string, isStrict: boolean): string =>

@@ -1,4 +1,4 @@
-import { isSecretName } from '../../../model/buildValues';
+import { isSecretName } from '../../../model/apps/buildValues';
 import type { Code } from '../facts/code';
 import { type Read, findReads } from '../facts/reads';
 import type { Framework } from './framework';

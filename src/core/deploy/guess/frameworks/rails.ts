@@ -1,4 +1,4 @@
-import { furtherNamesProblem } from '../../../model/databaseNames';
+import { furtherNamesProblem } from '../../../model/data/databaseNames';
 import { findPackage, findText } from '../facts/code';
 import type { Found, Framework } from './framework';
 

@@ -1,7 +1,7 @@
 /** How the hosts and addresses in values follow an app's domains, and HTTPS. */
-import { fieldsOfKind, type FileRecord } from '../../../model/appFile';
-import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
-import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN, localHost } from '../../../model/names';
+import { fieldsOfKind, type FileRecord } from '../../../model/apps/appFile';
+import { plannedApp, type KeptPlan } from '../../../model/deploys/keptPlan';
+import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN, localHost } from '../../../model/cluster/names';
 import type { OpenCluster } from '../../addresses/openCluster';
 import { refersToAddress } from '../../file/references';
 

@@ -1,5 +1,5 @@
 /** Much code reads its configuration as it loads, and a build loads it. Only the stage of the build gets these stand-ins. */
-import { isPublicName, isSecretName } from '../../../model/buildValues';
+import { isPublicName, isSecretName } from '../../../model/apps/buildValues';
 import { findPackage, type Code } from '../facts/code';
 import { findReads } from '../facts/reads';
 import type { Knowledge } from '../frameworks/framework';

@@ -1,5 +1,5 @@
 /** The steps that install a Node project's packages and build it. */
-import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../../model/buildValues';
+import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../../model/apps/buildValues';
 import type { Cache } from '../frameworks/framework';
 import { listedForNode } from '../frameworks/frameworks';
 import type { NodeBuild } from '../recipe/nodeBuild';

@@ -3,7 +3,7 @@ import { after, before, beforeEach, describe, it } from 'node:test';
 import { ClusterError, isCancelled } from '../../../../../src/core/model/errors';
 import type { AppOperations } from '../../../../../src/core/apps/appOperations';
 import type { DeployOperations } from '../../../../../src/core/deploy/deployOperations';
-import { adminSecret } from '../../../../../src/core/model/secretKeys';
+import { adminSecret } from '../../../../../src/core/model/cluster/secretKeys';
 import { SPEC } from '../../../../samples';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { FakeController } from './fakeController';

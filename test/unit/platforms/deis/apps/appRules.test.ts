@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseConfigLines } from '../../../../../src/core/deploy/env/configLines';
-import { cleanDomain, suggestAppName } from '../../../../../src/core/model/appRules';
+import { cleanDomain, suggestAppName } from '../../../../../src/core/model/apps/appRules';
 import { deisApps } from '../../../../../src/platforms/deis/apps/deisApps';
 
 const { rules } = deisApps;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { NodeSnapshot } from '../../../../../src/core/model/snapshot';
+import type { NodeSnapshot } from '../../../../../src/core/model/cluster/snapshot';
 import { describeUnits } from '../../../../../src/platforms/deis/watch/describeUnits';
 import { PRACTICE_SPEC } from '../../../../samples';
-import { isDeisUnit } from '../../../../../src/core/model/units';
+import { isDeisUnit } from '../../../../../src/core/model/cluster/units';
 
 const nodes: NodeSnapshot[] = [{ name: 'deis-1', instanceId: 1, state: 'ready', vote: 'leader', machineId: 'm1' }];
 const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };

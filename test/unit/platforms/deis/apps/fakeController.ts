@@ -1,4 +1,4 @@
-import type { AppProcess, AppRelease } from '../../../../../src/core/model/apps';
+import type { AppProcess, AppRelease } from '../../../../../src/core/model/cluster/apps';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { AppImage, Controller, ControllerApi } from '../../../../../src/platforms/deis/clients/controllerApi';
 import { noController } from '../../../fakes/noController';

@@ -4,7 +4,7 @@ import type { AppOperations } from '../../../../../src/core/apps/appOperations';
 import { commandWords } from '../../../../../src/platforms/deis/apps/runInApp';
 import { ClusterError, isCancelled } from '../../../../../src/core/model/errors';
 import type { ExecResult, NodeConnection, NodeGateway } from '../../../../../src/core/ports/nodeConnection';
-import { adminSecret } from '../../../../../src/core/model/secretKeys';
+import { adminSecret } from '../../../../../src/core/model/cluster/secretKeys';
 import { SPEC } from '../../../../samples';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { FakeController, type FakeApp } from './fakeController';

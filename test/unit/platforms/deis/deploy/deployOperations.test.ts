@@ -12,7 +12,7 @@ import { cancelledByDestroy, ClusterError, isCancelledByDestroy } from '../../..
 import type { OperatorParts } from '../../../../../src/core/operations/operatorParts';
 import type { Run } from '../../../../../src/core/ports/step';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
-import { adminSecret } from '../../../../../src/core/model/secretKeys';
+import { adminSecret } from '../../../../../src/core/model/cluster/secretKeys';
 import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { FakeController, type FakeApp } from '../apps/fakeController';

@@ -1,5 +1,5 @@
 import type { Run } from '../../../../../src/core/ports/step';
-import { adminSecret } from '../../../../../src/core/model/secretKeys';
+import { adminSecret } from '../../../../../src/core/model/cluster/secretKeys';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { context, OWN_KEY, type Harness } from '../../../fakes/harness';
 

@@ -9,7 +9,7 @@ import { ensureAllowed, prepareDrill } from '../../../../../src/core/drill/prepa
 import { DrillRecords, recordDrillEnd, recordDrillStart } from '../../../../../src/core/drill/recordDrill';
 import { waitForData } from '../../../../../src/core/drill/waitForData';
 import { isCancelled } from '../../../../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../../../../src/core/model/snapshot';
+import type { ClusterSnapshot } from '../../../../../src/core/model/cluster/snapshot';
 import type { PlatformRun } from '../../../../../src/core/ports/platform';
 import { checkStoredData } from '../../../../../src/platforms/deis/drill/drillSupport';
 import { LEFT_TO_CI } from '../../../../form';

@@ -4,8 +4,8 @@ import { ensureQuorum, explainFailure } from '../../../../../src/core/provision/
 import { movedUnitsStep } from '../../../../../src/platforms/deis/nodes/movedUnitsStep';
 import type { Operator } from '../../../../../src/core/operator';
 import { JournalFile } from '../../../../../src/core/steps/journalFile';
-import type { OperationContext } from '../../../../../src/core/model/requests';
-import { privateKeySecret } from '../../../../../src/core/model/secretKeys';
+import type { OperationContext } from '../../../../../src/core/model/cluster/requests';
+import { privateKeySecret } from '../../../../../src/core/model/cluster/secretKeys';
 import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { cluster, disposeClusters } from '../../../../../practice/test/unit/node/fakes';

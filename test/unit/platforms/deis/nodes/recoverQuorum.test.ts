@@ -3,7 +3,7 @@ import { afterEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { recoverMonitorsStep } from '../../../../../src/platforms/deis/nodes/cephMonitors';
 import { recoverPlan } from '../../../../../src/core/nodes/recoverSteps';
-import type { Journal } from '../../../../../src/core/model/journal';
+import type { Journal } from '../../../../../src/core/model/cluster/journal';
 import { waitUntil } from '../../../../../src/core/steps/poll';
 import { runPlan } from '../../../../../src/core/steps/runPlan';
 import type { Run } from '../../../../../src/core/ports/step';

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { addRouterStep, findMaxRouters, fitRoutersStep } from '../../../../../src/platforms/deis/nodes/fitRoutersStep';
 import { ROUTER_COUNT_KEY } from '../../../../../src/platforms/deis/model/routerCount';
 import type { DesiredState, Unit } from '../../../../../src/platforms/deis/model/units';
-import type { NodeChange } from '../../../../../src/core/model/journal';
+import type { NodeChange } from '../../../../../src/core/model/cluster/journal';
 import type { FleetApi } from '../../../../../src/platforms/deis/clients/fleetApi';
 import type { Run, Step } from '../../../../../src/core/ports/step';
 import { FakeClock } from '../../../fakes/fakeClock';

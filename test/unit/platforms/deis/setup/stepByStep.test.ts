@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
-import type { ClusterSpec } from '../../../../../src/core/model/cluster';
+import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster';
 import { ClusterError, type Remedy } from '../../../../../src/core/model/errors';
 import type { Operator } from '../../../../../src/core/operator';
 import { platformUnits } from '../../../../../src/platforms/deis/model/platformUnits';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { healthOf } from '../../../../../src/core/model/units';
+import { healthOf } from '../../../../../src/core/model/cluster/units';
 import { LEFT_TO_CI } from '../../../../form';
 import { Bench } from '../../../core/watch/bench';
 import { CrashingUnit } from './crashingUnit';

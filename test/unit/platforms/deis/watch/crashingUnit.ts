@@ -1,4 +1,4 @@
-import type { UnitInstance } from '../../../../../src/core/model/snapshot';
+import type { UnitInstance } from '../../../../../src/core/model/cluster/snapshot';
 
 type State = Pick<UnitInstance, 'active' | 'sub'>;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { healthOf } from '../../../../../src/core/model/units';
+import { healthOf } from '../../../../../src/core/model/cluster/units';
 import { Bench } from '../../../core/watch/bench';
 import { machineId } from '../../../core/watch/fakeWorld';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { clusterSecrets } from '../../../../../src/core/model/secretKeys';
+import { clusterSecrets } from '../../../../../src/core/model/cluster/secretKeys';
 import type { DeployContext, RegistryLogin } from '../../../../../src/core/ports/apps';
 import type { Run } from '../../../../../src/core/ports/step';
 import { withLogins } from '../../../../../src/platforms/swarm/deploy/registryLogins';

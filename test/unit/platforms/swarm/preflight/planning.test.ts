@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readChoices, suggest } from '../../../../../src/core/setup/suggest';
-import type { Image, Size } from '../../../../../src/core/model/cloud';
-import type { ClusterSpec } from '../../../../../src/core/model/cluster';
+import type { Image, Size } from '../../../../../src/core/model/providers/cloud';
+import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import type { PlanPreview } from '../../../../../src/core/model/requests';
+import type { PlanPreview } from '../../../../../src/core/model/cluster/requests';
 import type { Computer, Provider } from '../../../../../src/core/ports/provider';
 import { previewPlan } from '../../../../../src/core/preflight/preview';
 import { createDeisPlatform } from '../../../../../src/platforms/deis/platform';

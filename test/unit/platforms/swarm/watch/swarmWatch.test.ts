@@ -5,12 +5,12 @@ import { beforeEach, describe, it } from 'node:test';
 import type { Container, NodeStatus, Incident } from '../../../../../src/protocol';
 import { describeApps } from '../../../../../src/agent/daemon/status';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import { nodesWithRouter } from '../../../../../src/core/model/router';
+import { nodesWithRouter } from '../../../../../src/core/model/cluster/router';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
 import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
 import { Bench } from '../../../core/watch/bench';
 import type { UpkeepStatus } from '../../../../../src/protocol/upkeep';
-import { toPublicResult, toPublicSnapshot } from '../../../../../src/core/model/publicSnapshot';
+import { toPublicResult, toPublicSnapshot } from '../../../../../src/core/model/cluster/publicSnapshot';
 import { processesOf } from '../../../../../src/ui/apps/appProcesses';
 
 const bench = new Bench();

@@ -1,6 +1,6 @@
 /** Drafts the deis.jsonc that gives a running app what it has now. */
-import { fieldId, fieldsOfKind } from '../../../../model/appFile';
-import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
+import { fieldId, fieldsOfKind } from '../../../../model/apps/appFile';
+import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/apps/appSettings';
 import { choosesProduction } from '../../../env/ownRules';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
 import type { LiveApp } from '../../../file/fields';
@@ -14,9 +14,9 @@ import {
 } from '../../../file/references';
 import type { AppKeys } from '../../../file/schema';
 import { commandsOf, hasOnlyReferences } from '../asCloned';
-import { variableOf } from '../../../../model/databaseNames';
+import { variableOf } from '../../../../model/data/databaseNames';
 import { joinNames } from '../../../../model/format';
-import { REDIS_VARIABLE } from '../../../../model/redis';
+import { REDIS_VARIABLE } from '../../../../model/data/redis';
 
 type DeclaredValue = NonNullable<AppKeys['env']>[string];
 

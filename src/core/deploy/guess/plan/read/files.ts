@@ -1,6 +1,6 @@
 /** Reads a folder into typed data. This is all the I/O of a plan. */
 import path from 'node:path';
-import { FILE_LIMITS } from '../../../../model/appFile';
+import { FILE_LIMITS } from '../../../../model/apps/appFile';
 import { ClusterError, invalidInput } from '../../../../model/errors';
 import type { FolderReader } from '../../../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../../../dockerfile/parse';

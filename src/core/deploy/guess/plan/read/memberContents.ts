@@ -1,5 +1,5 @@
 /** What a member of a workspace needs includes what its siblings need. */
-import { isPublicName } from '../../../../model/buildValues';
+import { isPublicName } from '../../../../model/apps/buildValues';
 import type { FolderReader } from '../../../../ports/programs';
 import { NO_CODE, type Code } from '../../facts/code';
 import type { Folder } from '../../facts/folder';

@@ -1,5 +1,5 @@
 /** What the words of a name say about a secret. Any other word, such as STRIPE, may be a service that has to know it too. */
-import { isPublicName, isSecretName } from '../../../../model/buildValues';
+import { isPublicName, isSecretName } from '../../../../model/apps/buildValues';
 import { consistsOf } from './valueSigns';
 
 const OF_SIGNING =

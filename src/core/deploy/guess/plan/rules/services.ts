@@ -1,6 +1,6 @@
 /** What each Compose service of one app is for, and the command that it runs in the cluster. */
-import { CMD, ENTRYPOINT } from '../../../../model/appSettings';
-import { isSecretName } from '../../../../model/buildValues';
+import { CMD, ENTRYPOINT } from '../../../../model/apps/appSettings';
+import { isSecretName } from '../../../../model/apps/buildValues';
 import { parseDockerfile } from '../../../dockerfile/parse';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';

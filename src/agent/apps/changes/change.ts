@@ -1,0 +1,248 @@
+/**
+ * The one path of every change to what an app runs: lock, prepare, start the processes, and only then write the record.
+ * So the record always names a release that has run, and after any failure it is enough to return to it.
+ */
+import { LIMITS } from '../../../protocol/rules';
+import { readApp, updateApp, type AppRecord } from '../../cluster/appRecord';
+import { newId } from '../../cluster/recordStore';
+import { readRelease, removeUnusedReleases, storeRelease, type ReleaseData } from '../../cluster/releaseRecord';
+import { patiently } from '../../docker/api';
+import { AgentError, hasCode, messageOf } from '../../errors';
+import { routedSettings, settingsForRouters } from '../../router/routes';
+import { waitForRouters } from '../../router/waitForRouters';
+import type { Stream } from '../../stream';
+import { log, now, SECOND, sleep } from '../../system/timing';
+import type { Agent } from '../agent';
+import { warnOfLostDatabases } from '../values/databaseValues';
+import { runReleaseCommand, type ReleaseWatch } from '../containers/oneOff';
+import { rollOutWithConnections } from './freeConnections';
+import { tasksOf } from './rollOut';
+import { applyServices, removeServices, serviceTargets } from '../containers/services';
+import { checkOf, startSecondsOf } from '../containers/serviceSpec';
+import { describeKill, isStopRequested } from './stopReleaseCommand';
+import { withCurrentCheck } from './healthOfRelease';
+import type { ChangeKind } from '../releases/changeKind';
+import { adviseOnInit, isReleaseCommandDue } from './releaseCommand';
+import { reportIfUnexpected } from '../../system/unexpected';
+import { keepFailure } from './keepFailure';
+import { stoppedByRollBack, withLockTaken } from './stopBuild';
+import { withCommandSource } from './commandSource';
+import { createTables, namingAppliedSql } from '../sql/createTables';
+import type { Tables } from '../../../core/model/deploys/tables';
+import { hideUnstoredValues } from '../values/hideOutput';
+
+/** Long enough for a cancelled change to give up its lock. */
+const LOCK_WAIT_MS = 3 * SECOND;
+
+export interface Change {
+  /** Also the id of the release that it makes. */
+  readonly id: string;
+  readonly old: AppRecord;
+  readonly data: ReleaseData;
+  /** Changes the record, unless the lock is lost. */
+  readonly edit: (edit: (app: AppRecord) => AppRecord) => Promise<AppRecord>;
+}
+
+export interface Wanted {
+  readonly app: AppRecord;
+  readonly data: ReleaseData;
+  readonly skipsReleaseCommand?: boolean | undefined;
+  /** The user has just applied the schema in a terminal. */
+  readonly hasPushedSchema?: boolean | undefined;
+  /** Only a deploy has them. */
+  readonly tables?: Tables | undefined;
+}
+
+const lockLost = (app: string): AgentError =>
+  new AgentError(
+    'interrupted',
+    `This node lost contact with the cluster, so the change to ${app} was undone. Try again.`,
+  );
+
+export function describeBusy(agent: Agent, { name, change }: AppRecord): string {
+  const busy = `Another change to ${name} is in progress (${change?.job ?? 'deploy'}).`;
+  if (change?.container === undefined) return `${busy} Try again when it has finished.`;
+  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run Stop Release Command on the app's Releases row in the editor, or ${describeKill(agent, change)}.`;
+}
+
+async function lock(
+  agent: Agent,
+  name: string,
+  change: NonNullable<AppRecord['change']>,
+  signal: AbortSignal,
+): Promise<AppRecord> {
+  const end = now() + LOCK_WAIT_MS;
+  for (;;) {
+    const app = await updateApp(name, (record) => withLockTaken(record, change));
+    if (app.change?.id === change.id) return app;
+    if (now() > end) throw new AgentError('busy', describeBusy(agent, app));
+    await sleep(250, signal);
+  }
+}
+
+interface Locking {
+  readonly app: string;
+  readonly what: ChangeKind;
+  readonly signal: AbortSignal;
+  /** The work is about several apps, so it knows best in whose log a failure belongs. */
+  readonly isShared?: boolean;
+  /** The work begins with a build. */
+  readonly isBuilding?: boolean;
+}
+
+/** Runs `work` while no other change of the app can. If this node dies, the leader takes the lock away. */
+export async function withLock<T>(
+  agent: Agent,
+  { app, what, signal, isShared = false, isBuilding }: Locking,
+  work: (id: string, old: AppRecord) => Promise<T>,
+): Promise<T> {
+  const id = newId();
+  agent.changes.add(id);
+  agent.news.announce();
+  try {
+    const old = await lock(agent, app, { id, node: agent.address, job: what, isBuilding }, signal);
+    try {
+      return await work(id, old);
+    } catch (error) {
+      if (!isShared) keepFailure(agent, old, what, error);
+      throw error;
+    } finally {
+      await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch(
+        (error: unknown) => {
+          if (!hasCode(error, 'notFound')) log(`The leader will unlock ${app}: ${messageOf(error)}`);
+        },
+      );
+    }
+  } finally {
+    agent.changes.delete(id);
+    agent.news.announce();
+  }
+}
+
+const editLocked = (name: string, id: string, edit: (app: AppRecord) => AppRecord): Promise<AppRecord> =>
+  updateApp(name, (record) => {
+    if (record.stoppedBuild === id) throw stoppedByRollBack(name);
+    if (record.change?.id !== id) throw lockLost(name);
+    return edit(record);
+  });
+
+/** Call it with the app's lock. */
+export async function beginChange(id: string, old: AppRecord): Promise<Change> {
+  const edit: Change['edit'] = (how) => patiently(() => editLocked(old.name, id, how));
+  return { id, old, data: await patiently(() => readRelease(old.releases[0])), edit };
+}
+
+interface Request extends Pick<Locking, 'app' | 'what' | 'isBuilding'> {
+  readonly startSeconds?: number | undefined;
+}
+
+/** `prepare` says what the app should become, or returns undefined if it is that already. Resolves with the current version. */
+export async function changeApp(
+  agent: Agent,
+  stream: Stream,
+  request: Request,
+  prepare: (change: Change) => Promise<Wanted | undefined> | Wanted | undefined,
+): Promise<{ version: number }> {
+  const result = await withLock(agent, { ...request, signal: stream.signal }, async (id, old) => {
+    const change = await beginChange(id, old);
+    const wanted = await prepare(change);
+    return wanted === undefined ? old : await applyChange(agent, stream, request, change, wanted);
+  });
+  return { version: result.releases[0]?.version ?? 0 };
+}
+
+export const applyChange = (agent: Agent, stream: Stream, request: Request, change: Change, wanted: Wanted) =>
+  namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
+
+async function carryOut(
+  agent: Agent,
+  stream: Stream,
+  request: Request,
+  { id, old, data: before, edit }: Change,
+  wanted: Wanted,
+  onApplied: (files: readonly string[]) => void,
+): Promise<AppRecord> {
+  const { app: name, what } = request;
+  const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
+  const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
+  const { data, tables } = wanted;
+  const tableHashes = tables?.hashes ?? app.tableHashes;
+  const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
+  const checkLock = () => editLocked(name, id, (record) => record);
+  if (app.releases[0]?.id === id) {
+    for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
+    const watch: ReleaseWatch = {
+      noteContainer: (container) =>
+        edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+      isStopRequested: () => isStopRequested(agent, id),
+      keepOutput(lines, hasFailed) {
+        const kept = hasFailed === true ? hideUnstoredValues(lines, before, data) : lines;
+        agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, kept);
+      },
+    };
+    // The tables stay, even if this release does not start.
+    if (
+      tables !== undefined &&
+      (await createTables(agent, stream, { app, data, tables, onApplied }, watch, before.build))
+    )
+      await edit((record) => ({ ...record, tableHashes, schemaHash: data.build?.schemaHash }));
+    else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build ?? app);
+    if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
+      await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
+        throw what === 'deploy' ? await withCommandSource(error, app, data) : error;
+      });
+    await patiently(() => storeRelease(name, id, data), stream.signal);
+  }
+  let running: AppRecord;
+  try {
+    running = await rollOutWithConnections(agent, stream, what, { old, app, data, startSeconds, checkLock });
+    stream.signal.throwIfAborted();
+    // The lock stays in the record, so this write can be repeated if its reply is lost.
+    await edit(({ change, plan = running.plan, builtOn, checks }) => ({
+      ...running,
+      tableHashes,
+      change,
+      plan,
+      builtOn,
+      checks,
+    }));
+  } catch (error) {
+    await undo(stream, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
+    throw error;
+  }
+  await tidy(running).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
+  await waitUntilRouted(agent, stream, running);
+  return running;
+}
+
+async function tidy(app: AppRecord): Promise<void> {
+  await removeServices(app.name, serviceTargets(app));
+  await removeUnusedReleases(app.name);
+}
+
+async function undo(stream: Stream, name: string, id: string): Promise<void> {
+  stream.send({ event: 'step', step: 'undo', text: 'Returning to the last release' });
+  await patiently(async () => {
+    const app = await readApp(name);
+    if (app.change?.id !== id) return;
+    await applyServices(app, await readRelease(app.releases[0]));
+    await tidy(app);
+  });
+}
+
+async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Promise<void> {
+  const count = app.scale['web'] ?? 0;
+  stream.send({ event: 'step', step: 'route', text: 'Waiting for the routers' });
+  const web = (await tasksOf(app).catch(reportIfUnexpected))?.filter(({ type }) => type === 'web');
+  if (web === undefined) return;
+  const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
+  const wanted = routedSettings(settingsForRouters(app));
+  const late = await waitForRouters(
+    agent.peers,
+    app.name,
+    ({ ids, settings = wanted }) =>
+      settings === wanted && ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
+  );
+  if (late.length > 0)
+    stream.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });
+}

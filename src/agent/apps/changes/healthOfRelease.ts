@@ -1,0 +1,25 @@
+import { internalHost } from '../../../core/model/cluster/names';
+import { settingsOf, type AppRecord } from '../../cluster/appRecord';
+import { defaultHost } from '../../router/routes';
+import type { Agent } from '../agent';
+import { serviceTargets } from '../containers/services';
+
+const webGeneration = (app: AppRecord): string | undefined =>
+  serviceTargets(app).find(({ type }) => type === 'web')?.generation;
+
+/**
+ * Brings the health check up to date if the web processes are replaced anyway. Django and Rails refuse unknown hosts, so the health path
+ * is requested under the name that visitors use. An old leader would write its own check, and so restart the app.
+ */
+export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): AppRecord {
+  if (webGeneration(app) === webGeneration(old)) return app;
+  const { state } = agent.view.known;
+  const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
+  const { isPrivate, primaryDomain } = settingsOf(app);
+  return {
+    ...app,
+    checkHost: isPrivate ? internalHost(app.name) : (primaryDomain ?? own[0] ?? defaultHost(state, app.name)),
+    checkConnects: true,
+    checkWaits: true,
+  };
+}

@@ -1,0 +1,141 @@
+import * as v from 'valibot';
+import type { AppRecord } from '../../cluster/appRecord';
+import type { ReleaseData } from '../../cluster/releaseRecord';
+import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../../docker/api';
+import { LABEL, NANOSECONDS } from '../../docker/containers';
+import { withDatabase } from '../values/databaseValues';
+import { mountedFolder } from './folderMount';
+import { serviceSpec, type ServiceTarget } from './serviceSpec';
+
+const Service = v.pipe(
+  v.object({
+    ID: v.string(),
+    Version,
+    Spec: v.object({
+      Name: v.string(),
+      Labels,
+      Mode: v.object({ Replicated: v.object({ Replicas: v.number() }) }),
+      TaskTemplate: v.object({ RestartPolicy: v.optional(v.object({ Delay: v.optional(v.number(), 0) }), {}) }),
+    }),
+  }),
+  v.transform(({ ID, Version: { Index }, Spec }) => ({
+    id: ID,
+    index: Index,
+    name: Spec.Name,
+    app: Spec.Labels[LABEL.app] ?? '',
+    generation: Spec.Labels[LABEL.generation],
+    count: Spec.Mode.Replicated.Replicas,
+    restartSeconds: Spec.TaskTemplate.RestartPolicy.Delay / NANOSECONDS,
+    writtenAt: Number(Spec.Labels[LABEL.writtenAt] ?? 0),
+  })),
+);
+export type Service = v.InferOutput<typeof Service>;
+
+const Task = v.pipe(
+  v.object({
+    ID: v.string(),
+    ServiceID: v.string(),
+    NodeID: v.optional(v.string()),
+    Slot: v.optional(v.number(), 0),
+    DesiredState: v.string(),
+    Spec: v.object({ ContainerSpec: v.optional(v.object({ Labels }), {}) }),
+    Status: v.object({
+      State: v.string(),
+      Err: v.optional(v.string(), ''),
+      ContainerStatus: v.optional(
+        v.object({ ContainerID: v.optional(v.string(), ''), ExitCode: v.optional(v.number(), 0) }),
+        {},
+      ),
+    }),
+  }),
+  v.transform(({ ID, ServiceID, NodeID, Slot, DesiredState, Spec, Status }) => ({
+    id: ID,
+    serviceId: ServiceID,
+    nodeId: NodeID,
+    /** A task that replaces another has the same slot. */
+    slot: Slot,
+    type: Spec.ContainerSpec.Labels[LABEL.type],
+    generation: Spec.ContainerSpec.Labels[LABEL.generation],
+    isWanted: DesiredState === 'running' || DesiredState === 'ready',
+    /** `running` means healthy. */
+    state: Status.State,
+    error: Status.Err,
+    containerId: Status.ContainerStatus.ContainerID.slice(0, 12),
+    exitCode: Status.ContainerStatus.ExitCode,
+  })),
+);
+export type Task = v.InferOutput<typeof Task>;
+
+/** Lists the services of one app, or of all apps. */
+export const listServices = (app?: string): Promise<Service[]> =>
+  readDocker(v.array(Service), '/services', {
+    filters: { label: [app === undefined ? LABEL.app : `${LABEL.app}=${app}`] },
+  });
+
+export const listTasks = (filters: Record<string, readonly string[]>): Promise<Task[]> =>
+  readDocker(v.array(Task), '/tasks', { filters });
+
+export const removeService = ({ id }: Service): Promise<void> => removeFromDocker(`/services/${id}`);
+
+/** The services that a record asks for. A type without processes has none. */
+export function serviceTargets({
+  name: app,
+  releases: [release],
+  scale,
+  restarts,
+  folder,
+  pause,
+  settings,
+  checkHost,
+  checkConnects,
+  checkWaits,
+  database,
+  furtherDatabases,
+  redis,
+}: AppRecord): ServiceTarget[] {
+  if (release === undefined) return [];
+  const restarted = new Map(Object.entries(restarts));
+  return Object.entries(scale)
+    .filter(([, count]) => count > 0)
+    .map(([type, count]) => ({
+      // No app has an underscore in its name.
+      name: `${app}_${type}`,
+      app,
+      type,
+      count,
+      version: release.version,
+      ...(folder && { folder: mountedFolder({ folder, pause }) }),
+      generation: `${release.id}-${restarted.get(type) ?? 0}`,
+      choices: { settings, checkHost, checkConnects, checkWaits, database, furtherDatabases, redis },
+    }));
+}
+
+/** Fails with a conflict if the service has changed since `service` was read. */
+export async function applyService(
+  target: ServiceTarget,
+  data: ReleaseData,
+  service: Service | undefined,
+): Promise<void> {
+  const { config, build } = withDatabase(target.choices, data);
+  if (build === undefined) return;
+  const json = serviceSpec(target, config, build);
+  if (service === undefined) await callDocker('/services/create', { json });
+  else await callDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });
+}
+
+/** Creates and updates the services that `app` asks for. */
+export async function applyServices(app: AppRecord, data: ReleaseData): Promise<void> {
+  const services = await listServices(app.name);
+  for (const target of serviceTargets(app))
+    await applyService(
+      target,
+      data,
+      services.find(({ name }) => name === target.name),
+    );
+}
+
+/** Removes the services of `app` that are not `wanted`. */
+export async function removeServices(app: string, wanted: readonly ServiceTarget[] = []): Promise<void> {
+  for (const service of await listServices(app))
+    if (!wanted.some(({ name }) => name === service.name)) await removeService(service);
+}

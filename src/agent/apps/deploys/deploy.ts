@@ -1,0 +1,85 @@
+/** A deploy of one app: its build and its release under one lock. */
+import type { Input, Result } from '../../../protocol';
+import type { AppRecord } from '../../cluster/appRecord';
+import type { ReleaseData } from '../../cluster/releaseRecord';
+import { announceJob, jobsOf, warnOfLostJobs } from '../../jobs/definitions/describeJobs';
+import type { Stream } from '../../stream';
+import type { Agent } from '../agent';
+import { buildRelease, type BuildInput } from './buildRelease';
+import { changeApp, type Change } from '../changes/change';
+import { warnOfUploads, warnOfVolumes } from '../containers/folderMount';
+import { readPlannedApp } from '../releases/keptPlans';
+import { warnOfTypes, withRelease } from '../releases/releases';
+import { describeCommit } from '../../../core/model/deploys/commit';
+import type { AppChanges } from '../../../core/ports/apps';
+import { asIfChanged } from '../changes/appChanges';
+import { withValues } from '../values/databaseValues';
+
+interface Push {
+  readonly commit: string;
+  /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */
+  readonly mayBegin: (app: AppRecord) => boolean;
+  /** What goes live together with the code. It may refuse the push before its build. */
+  readonly findChanges: (change: Change) => Promise<AppChanges> | undefined;
+  /** Runs when the build has passed. */
+  readonly beforeRelease: () => Promise<void>;
+}
+
+interface Deployed extends Pick<Input<'deployArchive'>, 'source' | 'counts' | 'uploads'> {
+  readonly commit?: string | undefined;
+  /** The summary of the values that change with the image. */
+  readonly values?: string | undefined;
+}
+
+const describeSource = ({ build }: ReleaseData): string =>
+  build?.commit === undefined ? 'folder' : describeCommit(build.commit);
+
+/** The record of an app once `data` is deployed. It sends the warnings about that. */
+export function withDeploy(
+  stream: Stream,
+  { id, old }: Pick<Change, 'id' | 'old'>,
+  data: ReleaseData,
+  { source = describeSource(data), counts, uploads, commit, values }: Deployed,
+): AppRecord {
+  const summary = values === undefined ? `Deploy ${source}` : `Deploy ${source}; ${values}`;
+  const before = { ...old, prepared: undefined, formerScale: { ...counts, ...old.formerScale } };
+  const app = withRelease(before, id, summary, data, commit);
+  for (const text of [
+    ...warnOfTypes(old.scale, app.scale),
+    ...warnOfLostJobs(old, app),
+    ...warnOfVolumes(app, data.build?.volumes),
+    ...warnOfUploads(app, uploads),
+  ])
+    stream.send({ event: 'warning', text });
+  return app;
+}
+
+export function announceJobs(stream: Stream, app: AppRecord): void {
+  for (const job of jobsOf(app)) stream.send({ event: 'output', text: announceJob(job, Date.now()) });
+}
+
+export async function deploy(
+  agent: Agent,
+  stream: Stream,
+  input: BuildInput,
+  push?: Push,
+): Promise<Result<'deployArchive'>> {
+  let app: AppRecord | undefined;
+  const released = await changeApp(agent, stream, { ...input, what: 'deploy', isBuilding: true }, async (change) => {
+    if (push?.mayBegin(change.old) === false) return undefined;
+    const planned = await readPlannedApp(input.app);
+    const changes = await push?.findChanges(change);
+    const changed = changes === undefined ? change : asIfChanged(change, changes);
+    const built = await buildRelease(agent, stream, input, changed, { planned, record: changes?.record });
+    await push?.beforeRelease();
+    await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
+    const { data } = built;
+    const source = input.source ?? ('image' in input ? input.image : undefined);
+    const old = { ...changed.old, base: built.base };
+    const values = changes && withValues(change.data, changes.values)?.summary;
+    app = withDeploy(stream, { ...change, old }, data, { ...input, source, values, commit: push?.commit });
+    return { app, data, tables: input.tables };
+  });
+  if (app !== undefined) announceJobs(stream, app);
+  return released;
+}

@@ -1,0 +1,136 @@
+/** The apps of a folder are built one by one, and released only when all builds have passed. Their new values wait for that too. */
+import { joinNames } from '../../../core/model/format';
+import type { Input, Result } from '../../../protocol';
+import { updateApp, type AppRecord } from '../../cluster/appRecord';
+import { readRelease, storeRelease } from '../../cluster/releaseRecord';
+import { patiently } from '../../docker/api';
+import { AgentError, hasCode, messageOf } from '../../errors';
+import type { Stream } from '../../stream';
+import { HOUR, log } from '../../system/timing';
+import type { Agent } from '../agent';
+import { asIfChanged, withChanges } from '../changes/appChanges';
+import { checkNewValues } from '../appStreams';
+import { buildRelease, overtaken } from './buildRelease';
+import { applyChange, beginChange, withLock, type Change, type Wanted } from '../changes/change';
+import { withValues } from '../values/databaseValues';
+import { announceJobs, withDeploy } from './deploy';
+import { readPlannedApp } from '../releases/keptPlans';
+import { keepFailure } from '../changes/keepFailure';
+import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
+import { checkSettings } from '../settings';
+import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
+
+/** The user may take long to answer a question between the builds and the release. */
+const KEPT_MS = 6 * HOUR;
+
+type Turn = Input<'releasePrepared'>['apps'][number];
+
+export async function prepare(
+  agent: Agent,
+  stream: Stream,
+  input: Input<'prepareArchive'> | Input<'prepareImage'>,
+): Promise<Result<'prepareArchive'>> {
+  const { app: name, changes } = input;
+  const locking = { app: name, what: 'deploy', signal: stream.signal, isBuilding: true } as const;
+  return await withLock(agent, locking, async (id, old) => {
+    const change = await beginChange(id, old);
+    const planned = input.planned ?? (await readPlannedApp(name));
+    const { data, base } = await buildRelease(agent, stream, input, asIfChanged(change, changes), {
+      planned,
+      record: changes.record,
+    });
+    await patiently(() => storeRelease(name, id, data), stream.signal);
+    await change.edit((app) => ({ ...app, base, prepared: { id, tag: data.build.tag, at: Date.now() } }));
+    return { id, push: findPush(data.build, change.data.build) };
+  });
+}
+
+/** @throws AgentError busy if the app is no longer as it was when the user agreed */
+async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data }: Change): Promise<void> {
+  if (old.prepared?.id !== id) throw overtaken(app);
+  const config = new Map(Object.entries(data.config));
+  const changed = Object.entries(changes.replaces).flatMap(([name, value]) =>
+    [value, changes.values[name]].includes(config.get(name) ?? null) ? [] : name,
+  );
+  if (changed.length > 0)
+    throw new AgentError('busy', `${joinNames(changed)} of ${app} was changed since this deploy began. Deploy again.`);
+  checkNewValues(stream, old, data, changes.values);
+  await checkSettings(app, changes.settings);
+}
+
+async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change): Promise<Wanted> {
+  const { build } = await patiently(() => readRelease(turn), stream.signal);
+  const changed = withValues(before, turn.changes.values);
+  const data = { ...(changed?.data ?? before), build };
+  const app = withDeploy(stream, { id, old: withChanges(old, turn.changes) }, data, {
+    ...turn,
+    values: changed?.summary,
+  });
+  if (turn.skipReleaseCommand === true && build !== undefined) warnOfOtherSteps(stream, build);
+  // The push that the user has run is not repeated. It may be that of `init`, beside another release command.
+  const isPush = interactivePushOf(build?.releaseCommand ?? '') !== undefined;
+  const hasPushedSchema = turn.skipReleaseCommand === true;
+  const isDue = (script: string): boolean => !hasPushedSchema || !isPlannedPush(script);
+  const tables = turn.tables && { ...turn.tables, scripts: turn.tables.scripts.filter(isDue) };
+  return { app, data, hasPushedSchema, skipsReleaseCommand: hasPushedSchema && isPush, tables };
+}
+
+type Locked = readonly { readonly turn: Turn; readonly change: Change }[];
+
+function withLocks<T>(
+  agent: Agent,
+  signal: AbortSignal,
+  [turn, ...others]: readonly Turn[],
+  work: (locked: Locked) => Promise<T>,
+): Promise<T> {
+  if (turn === undefined) return work([]);
+  return withLock(agent, { app: turn.app, what: 'deploy', signal, isShared: true }, async (id, old) => {
+    const change = await beginChange(id, old);
+    return await withLocks(agent, signal, others, (locked) => work([{ turn, change }, ...locked]));
+  });
+}
+
+const discard = (name: string, id: string): Promise<unknown> =>
+  updateApp(name, (app) => (app.prepared?.id === id ? { ...app, prepared: undefined } : app)).catch((error: unknown) =>
+    log(`The leader will discard the unused image of ${name}: ${messageOf(error)}`),
+  );
+
+export async function releasePrepared(
+  agent: Agent,
+  stream: Stream,
+  { apps }: Input<'releasePrepared'>,
+): Promise<Result<'releasePrepared'>> {
+  try {
+    return await withLocks(agent, stream.signal, apps, async (locked) => {
+      for (const { turn, change } of locked) await checkTurn(stream, turn, change);
+      const versions = [];
+      for (const { turn, change } of locked) {
+        stream.send({ event: 'app', app: turn.app });
+        stream.signal.throwIfAborted();
+        // The nodes unpack the image of a change ahead of its processes.
+        await change.edit((app) => ({ ...app, change: app.change && { ...app.change, tag: app.prepared?.tag } }));
+        const wanted = await wantedBy(stream, turn, change);
+        const app = await applyChange(agent, stream, { ...turn, what: 'deploy' }, change, wanted).catch(
+          (error: unknown) => {
+            keepFailure(agent, change.old, 'deploy', error);
+            throw error;
+          },
+        );
+        announceJobs(stream, app);
+        versions.push(app.releases[0]?.version ?? 0);
+      }
+      return { versions };
+    });
+  } catch (error) {
+    // The client repeats the request after an election.
+    if (!hasCode(error, 'noQuorum')) for (const { app, id } of apps) await discard(app, id);
+    throw error;
+  }
+}
+
+/** For the leader. A deploy that was cancelled, or whose next build has failed, leaves its images. */
+export async function discardOldImages(apps: readonly AppRecord[]): Promise<void> {
+  for (const { name, prepared, change } of apps)
+    if (prepared !== undefined && change === undefined && Date.now() - prepared.at > KEPT_MS)
+      await discard(name, prepared.id);
+}

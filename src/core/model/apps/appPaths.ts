@@ -1,0 +1,56 @@
+/** The setting Paths, with which an app sends a part of its address to another app. */
+import { joinNames } from '../format';
+import { lengthProblem, quoted } from '../nameRules';
+
+export interface AppPath {
+  /** Whole segments, such as `/api`. */
+  readonly prefix: string;
+  readonly app: string;
+  /** The router removes the prefix, so that a request for `/api/notes` reaches the app as `/notes`. */
+  readonly strip?: true;
+}
+
+export const PATH_LIMITS = { count: 20, prefix: 100 } as const;
+
+/** Certificate authorities and health checks ask the routers for these. */
+const RESERVED_SEGMENTS = ['.well-known', 'health-check'];
+
+/** A prefix is written into HAProxy's files, so it has no character with a meaning there. */
+export function prefixProblem(prefix: string): string | undefined {
+  if (!prefix.startsWith('/')) return 'A path must begin with a slash, such as /api.';
+  const wrong = /[^\w./~-]/u.exec(prefix)?.[0];
+  if (wrong !== undefined) return `${quoted(wrong)} is not allowed in a path. Use letters, digits and - _ . ~ /.`;
+  const segments = prefix.split('/').slice(1);
+  if (segments.some((segment) => ['', '.', '..'].includes(segment)))
+    return 'A path needs a name after each slash, such as /api or /api/v1.';
+  const reserved = RESERVED_SEGMENTS.find((segment) => segment === segments[0]);
+  if (reserved !== undefined) return `The routers need /${reserved} themselves. Choose another path.`;
+  return lengthProblem('The path', prefix, PATH_LIMITS.prefix);
+}
+
+export function pathsProblem(paths: readonly AppPath[]): string | undefined {
+  if (paths.length > PATH_LIMITS.count)
+    return `The list has ${paths.length} paths, but the limit is ${PATH_LIMITS.count}.`;
+  const prefixes = paths.map(({ prefix }) => prefix);
+  const repeated = prefixes.find((prefix, index) => prefixes.indexOf(prefix) < index);
+  if (repeated !== undefined) return `${quoted(repeated)} is listed twice, but a path can lead to only one app.`;
+  return prefixes.map(prefixProblem).find((problem) => problem !== undefined);
+}
+
+export const describePaths = (paths: readonly AppPath[]): string =>
+  paths.map(({ prefix, app, strip }) => `${prefix} to ${app}${strip ? ' without the prefix' : ''}`).join(', ');
+
+interface AppWithPaths {
+  readonly name: string;
+  readonly settings?: { readonly isPrivate?: boolean; readonly paths?: readonly AppPath[] } | undefined;
+}
+
+/** The paths through which every visitor reaches `target`, even if it is set to be private. Each names the app that has the path. */
+export const publicPathsTo = (target: string, apps: readonly AppWithPaths[]): AppPath[] =>
+  apps.flatMap(({ name, settings: { isPrivate = false, paths = [] } = {} }) =>
+    isPrivate ? [] : paths.filter(({ app }) => app === target).map(({ prefix }) => ({ prefix, app: name })),
+  );
+
+/** Such as `/api of shop`. */
+export const describePublicPaths = (paths: readonly AppPath[]): string =>
+  joinNames(paths.map(({ prefix, app }) => `${prefix} of ${app}`));

@@ -1,0 +1,72 @@
+import { invalidInput } from '../errors';
+import { joinNames, cleanText } from '../format';
+
+export const MAX_PROCESSES = 100;
+/** The agents, deis.jsonc and the packing of a folder all check these. */
+export const APP_LIMITS = {
+  typeName: 20,
+  configKey: 200,
+  configValue: 32_768,
+  /** Names and values of one app together. */
+  configBytes: 200_000,
+  command: 8_192,
+  imageName: 512,
+  /** A Dockerfile, a Procfile or an app.json. */
+  textFileBytes: 256_000,
+} as const;
+/** What a plan offers and a first release gets, so that any two nodes may die. */
+export const FIRST_WEB_PROCESSES = 3;
+/** Of the names that a plan makes. With a process type, a name must fit the 63 characters of a DNS label. */
+export const APP_NAME_LENGTH = 40;
+
+type Rule = (text: string) => string | undefined;
+
+/** What a platform accepts. Each rule returns the problem, or undefined. */
+export interface AppRules {
+  readonly maxNameLength: number;
+  /** An image may name its port by the variable PORT instead of EXPOSE. Absent: false. */
+  readonly readsPortVariable?: boolean;
+  readonly appNameProblem: Rule;
+  readonly configKeyProblem: Rule;
+  /** Never shows the value, which may be a secret. */
+  readonly configValueProblem: (value: string, key?: string) => string | undefined;
+  /** For the result of `cleanDomain`. */
+  readonly domainProblem: Rule;
+  readonly processTypeProblem: Rule;
+  readonly commandProblem: Rule;
+  readonly imageProblem: Rule;
+}
+
+/** @throws ClusterError invalidInput, if there is a problem */
+export function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw invalidInput(problem);
+}
+
+/** @throws ClusterError invalidInput unless it is one of the app's `domains` */
+export function requireDomain(app: string, domain: string, domains: readonly string[]): void {
+  if (!domains.includes(domain))
+    refuse(`${app} has no domain ${domain}. Its domains: ${joinNames(domains) || 'none'}.`);
+}
+
+/** Makes a valid name of a folder's name. Undefined if nothing of it is left. */
+export function suggestAppName(rules: AppRules, text: string): string | undefined {
+  const name = text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, rules.maxNameLength)
+    .replace(/^-|-$/g, '');
+  return rules.appNameProblem(name) === undefined ? name : undefined;
+}
+
+/** `https://WWW.Example.com/` means www.example.com. */
+export const cleanDomain = (given: string): string =>
+  cleanText(given)
+    .replace(/^[a-z]+:\/+/i, '')
+    .replace(/\/+$/, '')
+    .replace(/\.$/, '')
+    .toLowerCase();
+
+export const processCountProblem = (text: string): string | undefined =>
+  /^\d{1,3}$/.test(text.trim()) && Number(text) <= MAX_PROCESSES
+    ? undefined
+    : `Enter a whole number from 0 to ${MAX_PROCESSES}.`;

@@ -1,0 +1,28 @@
+/** An app's own database has the app's name as its id, and the empty name. A further one has the id `APP.NAME`, such as `shop.cache`. */
+import { lengthProblem, quoted } from '../nameRules';
+
+/** With the longest name of an app, it still fits into the 64 characters of a record's name, and into PostgreSQL's 63. */
+const MAX_NAME_LENGTH = 15;
+export const MAX_FURTHER_DATABASES = 7;
+
+export const databaseIdOf = (app: string, name: string): string => (name === '' ? app : `${app}.${name}`);
+export const appOfDatabase = (id: string): string => id.replace(/\..*/s, '');
+export const furtherNameOf = (id: string): string => id.slice(appOfDatabase(id).length + 1);
+
+/** The variable in which the app gets the URL. Rails finds its further databases under these names. */
+export const variableOf = (name: string): string => `${name === '' ? '' : `${name.toUpperCase()}_`}DATABASE_URL`;
+
+export function furtherNameProblem(name: string): string | undefined {
+  if (!/^[a-z][a-z0-9]*$/.test(name))
+    return `${quoted(name)} is not a name for a database. Use lowercase letters and digits, and begin with a letter, such as cache.`;
+  // Rails would prefer PRIMARY_DATABASE_URL, and so leave the app's data behind.
+  if (name === 'primary') return "The primary database is the app's own, in DATABASE_URL. Leave that name out.";
+  return lengthProblem('The name', name, MAX_NAME_LENGTH);
+}
+
+export function furtherNamesProblem(names: readonly string[]): string | undefined {
+  if (names.length === 0) return 'Enter at least one name, such as cache.';
+  if (new Set(names).size > MAX_FURTHER_DATABASES)
+    return `An app can have at most ${MAX_FURTHER_DATABASES} further databases.`;
+  return names.map(furtherNameProblem).find((problem) => problem !== undefined);
+}

@@ -175,7 +175,7 @@ export class Reconciler {
       const isCurrent = service?.generation === target.generation;
       const ends = recentEnds(incidents, app.name, target.type, Date.now());
       const restartSeconds = isCurrent
-        ? nextRestartSeconds({ ...service, running }, ends, Date.now())
+        ? nextRestartSeconds({ ...service, running, mayHaveData: mayHaveData(app) }, ends, Date.now())
         : RESTART_SECONDS;
       const isRight = isCurrent && service.count === count && service.restartSeconds === restartSeconds;
       // Writing the service also resumes an interrupted update.

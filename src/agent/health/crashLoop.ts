@@ -12,16 +12,18 @@ interface Restarts {
   readonly writtenAt: number;
   readonly count: number;
   readonly running: number;
+  /** Replacing the processes may erase data on their disks. */
+  readonly mayHaveData?: boolean;
 }
 
 /** The delay that a service should have. A change replaces its processes, so the delay grows only while none runs. */
 export function nextRestartSeconds(
-  { restartSeconds, writtenAt, count, running }: Restarts,
+  { restartSeconds, writtenAt, count, running, mayHaveData = false }: Restarts,
   ends: readonly number[],
   time: number,
 ): number {
   const isLooping = running === 0 && ends.filter((at) => at > writtenAt).length >= Math.min(3 * count, MAX_AWAITED);
   if (isLooping) return LONGER_SECONDS.find((seconds) => seconds > restartSeconds) ?? restartSeconds;
   const hasRecovered = running >= count && ends.every((at) => time - at > 2 * MINUTE);
-  return hasRecovered ? RESTART_SECONDS : restartSeconds;
+  return hasRecovered && !mayHaveData ? RESTART_SECONDS : restartSeconds;
 }

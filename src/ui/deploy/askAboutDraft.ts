@@ -64,6 +64,7 @@ export async function askAboutDraft(
           question: `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} with this plan?`,
           apply: refusals.length === 0 ? 'Deploy' : 'Deploy Anyway',
           others,
+          safest: refusals.length === 0 ? undefined : ASK_AGENT,
           prefersOwn: true,
           show: (open) => open(lines),
         });

@@ -111,6 +111,8 @@ interface Dialog<Other> {
   /** The button that applies the whole file. */
   readonly apply: string;
   readonly others?: readonly Other[];
+  /** One of `others` that is the first button, because applying is not safe. */
+  readonly safest?: Other | undefined;
   /** The first button sends `.env`, if that has a value which the deploy would have to ask for. */
   readonly prefersOwn?: boolean;
   /** Calls `open` with the lines that the dialog shows. */
@@ -126,7 +128,7 @@ const savesQuestion = ({ values }: OwnChoice): boolean =>
 export async function askToApply<Other extends string>(
   rules: AppRules,
   proposal: FileProposal,
-  { question, apply, others = [], prefersOwn = false, show }: Dialog<Other>,
+  { question, apply, others = [], safest, prefersOwn = false, show }: Dialog<Other>,
 ): Promise<FileAnswer | Other | undefined> {
   const { secrets, ownValues } = proposal;
   const canKeep = hasConflicts(proposal);
@@ -135,6 +137,7 @@ export async function askToApply<Other extends string>(
   );
   const first = prefersOwn ? [...withOwn].filter(([, choice]) => savesQuestion(choice)).slice(0, 1) : [];
   const buttons = new Set([
+    ...(safest === undefined ? [] : [safest]),
     ...(canKeep ? [KEEP, ...withOwn.keys(), apply] : [...first.map(([button]) => button), apply, ...withOwn.keys()]),
     ...(canDecline(proposal) ? [WITHOUT] : []),
     ...others,

@@ -75,6 +75,11 @@ describe('The delay before a restart', () => {
   it('is short again when the processes have run for a while', () => {
     assert.deepEqual([next(60, 1, [8], 70_000), next(60, 1, [8], 130_000)], [60, 2]);
   });
+
+  it('stays long if the change would erase the data of those processes', () => {
+    const service = { restartSeconds: 60, running: 1, count: 1, writtenAt: 5, mayHaveData: true };
+    assert.equal(nextRestartSeconds(service, [8], 130_000), 60);
+  });
 });
 
 describe('A record that the agent cannot read', () => {

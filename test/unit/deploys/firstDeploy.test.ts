@@ -192,7 +192,7 @@ describe("The plan before an app's first release", () => {
 
     const [{ text, choices } = assert.fail()] = askedIn(await computer.deploy());
     assert.match(text, /with this plan\?\nWon't work: The service db \(mysql\) can't run here/);
-    assert.deepEqual(choices, ['Deploy Anyway', 'Edit as File', 'Change Name…', 'Ask Coding Agent']);
+    assert.deepEqual(choices, ['Ask Coding Agent', 'Deploy Anyway', 'Edit as File', 'Change Name…']);
     assert.match(JSON.stringify(await computer.call(showPlan, { folder: computer.folder })), /"refusals":.*mysql/);
     await assert.rejects(program(), /Nothing was created\. The service db/);
     assert.deepEqual(cluster.records, []);

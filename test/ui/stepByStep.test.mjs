@@ -58,8 +58,8 @@ async function expectWholeCluster() {
 /** Types the command that the tree shows below the next step. */
 async function typeShown(start) {
   const shown = page.getByRole('treeitem').locator('.label-name', { hasText: start });
-  await ui.typeInTerminal(page, `clear; ${await shown.innerText()}; echo "ended with $?"\r`);
-  await screenSays('ended with 0');
+  await ui.typeInTerminal(page, `clear; ${await shown.innerText()}; echo "${start} ended with $?"\r`);
+  await screenSays(`${start} ended with 0`);
 }
 
 describe("The guide's steps one by one", { timeout: 40 * 60_000 }, () => {

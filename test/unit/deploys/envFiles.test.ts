@@ -116,7 +116,7 @@ describe("The values of a Compose file's env_file", () => {
     const own = 'LOGIN=$2b$10$AbC\nCHAT={"room": "orders #5"}';
     const { values } = await deploy(t, { ...compose, 'web.env': own }, answering('with web.env'));
     assert.deepEqual(values, { LOGIN: '$2b$10$AbC', CHAT: '{"room": "orders #5"}' });
-    const { computer } = await open(t, { Dockerfile, ...compose, 'web.env': 'A=1\nTITLE=Room #5' });
+    const { computer } = await open(t, { Dockerfile, ...compose, 'web.env': 'ALONE\nTITLE=Room #5' });
     assert.match(
       textOf(await computer.deploy('', answering('with web.env')), 'error'),
       /web\.env can't be sent as it is\. Line 2 /,

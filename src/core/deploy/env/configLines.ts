@@ -109,8 +109,9 @@ export function readConfigLines(
   rules: ValueRules,
   text: string,
   earlier: ReadonlyMap<string, string> = new Map(),
+  options?: Parameters<typeof parseEnvFile>[1],
 ): { readonly lines: ReadonlyMap<string, ConfigLine> } | { readonly problem: string } {
-  const parsed = parseEnvFile(text);
+  const parsed = parseEnvFile(text, options);
   if ('problem' in parsed) return parsed;
   const names = new Set(parsed.values.keys());
   const known = new Map(earlier);
@@ -128,7 +129,7 @@ export function readConfigLines(
   return { lines };
 }
 
-/** The same for a file of the folder. One that is missing has no lines. */
+/** The same for a file of the folder. One that is missing has no lines. A line with only a name sets nothing, as in Compose and dotenv. */
 export const readConfigFile = (
   folders: FolderReader,
   rules: ValueRules,
@@ -137,7 +138,7 @@ export const readConfigFile = (
   earlier: ReadonlyMap<string, string>,
 ): Promise<ReturnType<typeof readConfigLines>> =>
   folders.readText(folder, file).then(
-    (text) => readConfigLines(rules, text ?? '', earlier),
+    (text) => readConfigLines(rules, text ?? '', earlier, { skipsBareNames: true }),
     (error: unknown) => ({ problem: messageOf(error) }),
   );
 

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { explainBuild, findFailedLine } from '../../../src/protocol/deploy/explainBuild';
 import { explainMemory } from '../../../src/agent/deploy/explainMemory';
+import { AgentFailure } from '../../../src/platforms/swarm/client';
+import { explainFailure } from '../../../src/platforms/swarm/deploy/sendSource';
 
 it('A failed build names its line of the Dockerfile, unless it ran out of memory', () => {
   const lines = [
@@ -16,7 +18,11 @@ it('A failed build names its line of the Dockerfile, unless it ran out of memory
     /^The build failed at line 3 of the Dockerfile /,
   );
   assert.equal(findFailedLine(lines.slice(1)), 3);
-  assert.match(explainBuild(['ERROR: exit code: 137'], [], 3).message, /^The build ran out of memory/);
+
+  const killed = ['Dockerfile:3', 'ERROR: exit code: 137'];
+  const ofAgent = explainMemory(killed, 'FROM node\n\nRUN make', { kind: 'droplet', heapMb: 768 });
+  const shown = explainFailure(new AgentFailure('buildFailed', ofAgent, killed), {} as never, {} as never);
+  assert.match((shown as Error).message, /^The build ran out of memory/);
 });
 
 it("A build that fills Node's heap names the line to add, unless the Dockerfile has it", () => {

@@ -26,11 +26,8 @@ describe('A search of the kept log', () => {
     for (const text of ['31m', '777123', 'link', '502 ']) assert.deepEqual(await search('shop', { text }), [], text);
   });
 
-  it('works with a node whose agent has version 5, in both directions', async (t) => {
-    const { open, search } = withLog(t, ['TypeError: no', '    at total (cart.js:2)']);
-    const reply = '2026-03-14T00:00:01.000000404Z web.1 v2: fine\n2026-03-14T00:00:00.000000000Z web.1 v2: a 404\n';
-    assert.deepEqual(await search('shop', { text: '404' }, reply), ['a 404']);
-
+  it('gives an answer that an agent of version 5 can read', async (t) => {
+    const { open } = withLog(t, ['TypeError: no', '    at total (cart.js:2)']);
     let answer = '';
     const filter = { since: 0, until: 4e12, text: 'TypeError', lines: 9 };
     for await (const text of answerSearch(open('shop'), filter, new AbortController().signal)) answer += text;

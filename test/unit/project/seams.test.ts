@@ -76,7 +76,7 @@ describe('the seam to the providers', () => {
   });
 
   it('Elsewhere, only names that are stored or sent to an agent say "droplet"', () => {
-    const stored = /: ('(droplets|deleteDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
+    const stored = /: ('(droplets|deleteDroplets|setDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
     const borders = [
       'core/model/cluster/storedNames.ts',
       'core/model/cluster/publicSnapshot.ts',

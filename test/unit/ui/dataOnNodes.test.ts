@@ -1,4 +1,4 @@
-/** Every command that takes a node down tells a program which apps keep data on the disks of processes. */
+/** Every command that takes a node down needs a program's order to erase the data on the disks of processes. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { describeSoftware } from '../../../src/core/watch/describe';
@@ -24,8 +24,8 @@ const COMMANDS: Readonly<Record<string, readonly [Command, object]>> = {
   'Run Fault Drill': [runFaultDrill, {}],
 };
 
-/** The operations only pretend to work. */
-async function callAsProgram(command: Command, args: object, appWarnings: object[]) {
+/** The operations only pretend to work, and call `onChange`. */
+async function callAsProgram(command: Command, args: object, appWarnings: object[], onChange?: () => void) {
   const cluster = {
     id: 'one',
     name: 'one',
@@ -34,18 +34,24 @@ async function callAsProgram(command: Command, args: object, appWarnings: object
     software: describeSoftware(swarmPlatform),
     platform: { state: 'complete' },
     nodes: [{ name: node, state: 'ready' }],
+    processes: [{ app: 'shop', node }],
     appWarnings,
   };
   const done = async () => ({ cluster, skipped: [] });
+  const change = () => {
+    onChange?.();
+    return done();
+  };
   const core = {
     refresh: done,
     ask: done,
-    nodes: { power: done },
-    members: { remove: done, replace: done },
-    recovery: { recover: done },
-    sizes: { resize: done },
-    updates: { update: done },
-    drills: { run: done },
+    snapshots: () => [cluster],
+    nodes: { power: change },
+    members: { remove: change, replace: change },
+    recovery: { recover: change },
+    sizes: { resize: change },
+    updates: { update: change },
+    drills: { run: change },
   };
   const operator = { get: async () => core, find: () => cluster, snapshots: () => [cluster] };
   const call = readCall({ cluster: cluster.id, confirmed: true, ...args });
@@ -56,9 +62,13 @@ async function callAsProgram(command: Command, args: object, appWarnings: object
 describe('A program that takes nodes down', () => {
   const database = { app: 'shop', kind: 'sqlite', subject: '/app/shop.db', text: '' };
   for (const [name, [command, args]] of Object.entries(COMMANDS))
-    it(`hears of data at risk from ${name}`, async () => {
+    it(`erases data with ${name} only on its order`, async () => {
       assert.equal(await callAsProgram(command, args, []), undefined);
-      const warning = await callAsProgram(command, args, [database]);
+      await assert.rejects(
+        callAsProgram(command, args, [database], () => assert.fail('A node went down.')),
+        /shop keeps an SQLite database.* nothing was changed.*"eraseData": true/,
+      );
+      const warning = await callAsProgram(command, { ...args, eraseData: true }, [database]);
       assert.match(warning ?? '', /^shop keeps an SQLite database.* of its processes\.$/);
     });
 

@@ -47,7 +47,7 @@ export interface ClusterSpec {
   readonly openPorts: boolean;
   /** The ACME directory of the authority whose terms the user has accepted. Absent: the setup leaves HTTPS off. */
   readonly httpsDirectory?: string;
-  /** The setup ends when etcd and fleet run, and the user takes the guide's other steps. Removed after the last of them. */
+  /** The setup ends when the nodes have formed a cluster, and the user takes the guide's other steps. Removed after the last of them. */
   readonly stepByStep?: boolean;
 }
 

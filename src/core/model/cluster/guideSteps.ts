@@ -1,6 +1,6 @@
 import { invalidInput, type ClusterError, type RetryCommand } from '../errors';
 
-/** The guide's steps that follow the start of etcd and fleet, in their order, with the command that does each. */
+/** The guide's steps that follow once the nodes have formed a cluster, in their order, with the command that does each. */
 export const GUIDE_STEPS = {
   swap: { title: 'Register swapon.service', remedy: 'registerSwap' },
   configure: { title: 'Configure Platform', remedy: 'configurePlatform' },

@@ -88,7 +88,7 @@ describe('The administrator of a new cluster', () => {
     assert.ok(clock.now() - (lostAt ?? 0) < 10 * 60_000);
   });
 
-  it('Users and the registration mode stay as they are if the platform has an administrator already', async () => {
+  it('If the platform has an administrator already, its users stay, and registration is closed for the open ports', async () => {
     const ann = { username: 'ann', password: 'secret-of-ann', email: 'ann@example.com', isAdmin: true };
     for (const users of [[ann], [{ ...ann, username: 'admin' }]]) {
       const one = await Harness.create();
@@ -97,7 +97,7 @@ describe('The administrator of a new cluster', () => {
       const { id } = await (await one.open()).operator.clusters.create(SPEC, context(), OWN_KEY);
 
       assert.deepEqual(one.world.controller.users, users);
-      assert.equal(one.world.cluster.etcdKeys.get(MODE), undefined);
+      assert.equal(one.world.cluster.etcdKeys.get(MODE), 'admin_only');
       assert.equal(await readAdminAccount({ clusterId: id, secrets: one.world.secrets }), undefined);
       await one.dispose();
     }

@@ -1,5 +1,4 @@
 /** Which agents and extensions work together. A feature is implemented once, and an agent that is too old for it must be updated. */
-import type { Requests } from '.';
 
 /** Raise this number with every released change of the agent. */
 export const VERSION = 10;
@@ -11,7 +10,7 @@ export const OLDEST_CLIENT = 10;
 export const OLDEST_FROZEN_CLIENT = 3;
 
 /** The requests that are sent to agents of every version, so their form never changes. */
-export const FROZEN: ReadonlySet<string> = new Set<keyof Requests>([
+export const FROZEN_REQUESTS = [
   // The Clusters view.
   ...(['status', 'apps', 'appDatabases', 'listRedis', 'gitAccess'] as const),
   // The list of nodes, the lease, and who may log in.
@@ -41,7 +40,7 @@ export const FROZEN: ReadonlySet<string> = new Set<keyof Requests>([
     'redisLogin',
   ] as const),
   ...(['dumpDatabase', 'backUpNow', 'listBackups', 'downloadBackup', 'backupPassphrase'] as const),
-]);
+];
 
 /** `feature` is the subject of the sentence. */
 export const oldAgentsMessage = (feature: string, nodes: string): string =>

@@ -1,6 +1,6 @@
 import type { Input, Requests, Result } from '../../protocol';
 import type { FolderReport } from '../../protocol/folders';
-import type { Outages } from '../checks/outages';
+import type { Outages } from '../cluster/outages';
 import type { ClusterView } from '../cluster/clusterView';
 import type { RedisReport } from '../cluster/redisRecord';
 import type { CopyReport } from '../cluster/databaseServerRecord';

@@ -14,7 +14,7 @@ import { watchConnections } from '../database/apps/connections';
 import { noteFirstConnections } from '../database/apps/firstConnection';
 import { AppChecks } from '../checks/checkApps';
 import { FailureWatch } from '../checks/failureWatch';
-import { Outages } from '../checks/outages';
+import { Outages } from '../cluster/outages';
 import { keepDatabase } from '../database/server/ownCopy';
 import { keepRedis } from '../redis/keepRedis';
 import { messageOf } from '../errors';

@@ -24,7 +24,7 @@ import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/draft/draftOfRunning';
-import { describeCodeOnly } from './flow/file/codeOnly';
+import { describeCodeOnly } from './flow/code/codeOnly';
 import { compareFile } from './flow/file/proposeFile';
 import { readWarnings } from './flow/file/readWarnings';
 import { findFile, hasAppFile } from './flow/file/findFile';

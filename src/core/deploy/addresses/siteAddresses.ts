@@ -44,22 +44,7 @@ async function readUrls({ run, domain: known }: OpenCluster, apps: readonly stri
   };
 }
 
-/** Gives a function that puts in the marks of `hostMark`, `addressMark` and `socketMark`. The marks may name `apps`, which must exist. */
-export async function readAddresses(
-  cluster: OpenCluster,
-  main: string,
-  apps: readonly string[],
-): Promise<(value: string) => string> {
-  const urlsOf = await readUrls(cluster, [...new Set([main, ...apps])]);
-  return (value) =>
-    value.replaceAll(/\0(host|address|socket) ([\w-]+)\0/g, (_, kind: string, app: string) => {
-      const { host, url } = urlsOf(app);
-      if (kind === 'host') return host;
-      return kind === 'socket' ? url.replace('http', 'ws') : url;
-    });
-}
-
-/** The same addresses for the references of a deis.jsonc, which also follow a primary domain. Its apps need not exist. */
+/** The addresses for the references of a deis.jsonc, which also follow a primary domain. Its apps need not exist. */
 export async function addressesOf(
   cluster: OpenCluster,
   named: readonly Omit<Addressed, 'url'>[],

@@ -2,7 +2,7 @@
 import { hasAbility } from '../../model/cluster/abilities';
 import { APP_FILE } from '../../model/apps/appFile';
 import type { ClusterSnapshot } from '../../model/cluster/snapshot';
-import { codeOnly, fromSource } from './file/codeOnly';
+import { codeOnly, fromSource } from './code/codeOnly';
 import { describeUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
 import { fromGuess } from './draft/fromGuess';
 import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';

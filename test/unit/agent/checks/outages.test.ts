@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { Outages } from '../../../../src/agent/checks/outages';
+import { Outages } from '../../../../src/agent/cluster/outages';
 
 it("A Redis that is destroyed or loses its primary excuses only its own app's errors", () => {
   for (const stores of [[], [{ id: 'a', app: 'shop' }]]) {

@@ -9,7 +9,7 @@ import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agen
 import { createAppRecord, updateApp, type AppRecord } from '../../../../src/agent/cluster/appRecord';
 import { newId, RECORD } from '../../../../src/agent/cluster/recordStore';
 import { storeRelease, type Build } from '../../../../src/agent/cluster/releaseRecord';
-import { Outages } from '../../../../src/agent/checks/outages';
+import { Outages } from '../../../../src/agent/cluster/outages';
 import { ImageStore } from '../../../../src/agent/deploy/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
 import { IdleTimeoutError, transport, type RequestOptions, type Target } from '../../../../src/agent/system/http';

@@ -21,7 +21,7 @@ import { withUnapplied } from '../../guess/plan/draft/unapplied';
 import { draftFolder } from '../../guess/plan/draftFolder';
 import { canBuild, readDockerfile } from '../../source/origin';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from '../file/readDeclared';
-import { findComposeBuild } from '../file/recordedBuild';
+import { findComposeBuild } from '../code/recordedBuild';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 

@@ -15,7 +15,7 @@ import type { FileAnswer } from '../../file/proposal';
 import { escapeReferences } from '../../file/references';
 import { readDockerfile } from '../../source/origin';
 import { writeNewFile } from '../../source/writeNewFile';
-import { codeOnly } from '../file/codeOnly';
+import { codeOnly } from '../code/codeOnly';
 import { followFile } from '../file/followFile';
 import { compareFile, type ComparedFile } from '../file/proposeFile';
 import { completeIfOpen } from '../shared/completeSources';

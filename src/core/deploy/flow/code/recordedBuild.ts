@@ -21,7 +21,7 @@ import {
   readDockerfile,
   sourceOf,
 } from '../../source/origin';
-import type { RunningApp } from './readDeclared';
+import type { RunningApp } from '../file/readDeclared';
 
 export interface RecordedBuild extends Pick<AppToDeploy, 'source' | 'planned'> {
   /** What it was built from, as seen from the given folder. Absent: an image, or nothing is recorded. */

@@ -17,8 +17,8 @@ import { writeMissing } from '../shared/dockerfiles';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
-import { hasAppFile } from './findFile';
-import { readRunning } from './readDeclared';
+import { hasAppFile } from '../file/findFile';
+import { readRunning } from '../file/readDeclared';
 import { findComposeBuild, findRecordedBuild, topOf, type RecordedBuild } from './recordedBuild';
 
 interface CodeApp extends RecordedBuild {

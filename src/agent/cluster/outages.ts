@@ -1,7 +1,7 @@
 /** Notes when the cluster has lost something that apps depend on. The errors of such a time say nothing about a release. */
-import type { ClusterView } from '../cluster/clusterView';
-import type { Peers } from '../cluster/peers';
-import type { AppRecord } from '../cluster/appRecord';
+import type { ClusterView } from './clusterView';
+import type { Peers } from './peers';
+import type { AppRecord } from './appRecord';
 import { MINUTE } from '../system/timing';
 
 /** The time that a failover takes, and in which apps connect again. */

@@ -1,10 +1,13 @@
 /** What the file takes away is gone from the app before new code runs. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { CLUSTER_NAME } from '../../../src/agent/cluster/clusterRecord';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { setConfig } from '../../../src/ui/apps/setConfig';
 import { textOf, type Computer } from './computer';
 import { APPLY, CODE, deployed, fileOf, open, withEnv } from './declaredSite';
+import { DOMAIN } from './memoryCluster';
 
 const NEW_CODE = { 'client/code': '2', 'server/code': '2' };
 
@@ -58,6 +61,8 @@ describe('When its line is removed', () => {
   for (const [name, release] of Object.entries(ways))
     it(`${name} removes a plain value, which returns with the line, and keeps all others`, async (t) => {
       const { cluster, computer } = await deployed(t);
+      // A push fills in the addresses on the agent.
+      await cluster.onAgent(() => createRecord(CLUSTER_NAME, { kind: 'cluster', secret: 'secret', domain: DOMAIN }));
       const lines = withEnv({ ...PLAIN, ...KEPT, TOKEN: { generate: true } });
       const apply = async (api: object) => {
         computer.write(fileOf(api));
@@ -72,7 +77,7 @@ describe('When its line is removed', () => {
       assert.deepEqual([SKIP_LOGIN, HOME_PAGE?.endsWith('/home')], ['true', true]);
       assert.deepEqual(await apply({}), others);
       const again = await apply(withEnv(PLAIN));
-      assert.deepEqual([again['SKIP_LOGIN'], again['HOME_PAGE']?.endsWith('/home')], ['true', true]);
+      assert.deepEqual([again['SKIP_LOGIN'], again['HOME_PAGE']], ['true', HOME_PAGE]);
     });
 
   it('a switch leaves too, although its name has a word of secrets or of data', async (t) => {

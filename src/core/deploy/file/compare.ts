@@ -89,14 +89,15 @@ const isPlainValueOfFile = (app: LiveApp, name: string, value: string): boolean 
   !isOwnValue(app, name) && !isSecret(name, value) && !refersToStore(value) && !leadsToData(name, value);
 
 function judgeRemoved(sides: Sides, app: LiveApp, declared: Fields): Verdict | undefined {
-  const { kind, name, live, recorded, isGenerated } = sides;
+  const { kind, name, live, recorded, isGenerated, isLiveRecorded } = sides;
   if (kind in WITHOUT_LINE) return live === recorded && live !== WITHOUT_LINE[kind] ? 'change' : undefined;
   // The owner may think that a secret which was in the repository is replaced now.
   if (isGenerated && live === recorded) return 'left';
   const isStillDeclared = fieldId('value', name) in declared || fieldId('secret', name) in declared;
   if (live === undefined || (isStillDeclared && (kind === 'value' || kind === 'secret'))) return undefined;
   if (kind === 'public') return live === 'false' ? 'left' : undefined;
-  if (kind === 'value' && isPlainValueOfFile(app, name, live)) return 'change';
+  // The line could not bring back a domain that Update Values has put in.
+  if (kind === 'value' && isLiveRecorded && isPlainValueOfFile(app, name, live)) return 'change';
   return NAMED_IF_LEFT.includes(kind) ? 'left' : undefined;
 }
 

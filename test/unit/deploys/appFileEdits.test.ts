@@ -76,9 +76,9 @@ describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
     assert.deepEqual([settings('shop-api').healthCheck, cluster.running('shop-api')?.env['MODE']], ['/ready', 'two']);
   });
 
-  it('destroys, unsets and exposes nothing by a removed line, and names what is left', async (t) => {
+  it('loses only plain values by a removed line, exposes nothing, and names what is left', async (t) => {
     const { cluster, computer, settings } = await deployed(t);
-    const before = await computer.readConfig('shop-api');
+    const { JWT_SECRET, PGHOST } = await computer.readConfig('shop-api');
     computer.write(fileOf({ public: undefined, database: undefined, env: {} }));
     const text = textOf(await computer.deployAsProgram('shop'));
 
@@ -88,7 +88,7 @@ describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
       /JWT_SECRET/,
     ])
       assert.match(text, expected);
-    assert.deepEqual(await computer.readConfig('shop-api'), before);
+    assert.deepEqual(await computer.readConfig('shop-api'), { JWT_SECRET, PGHOST });
     assert.equal(settings('shop-api').isPrivate, true);
 
     computer.write({ 'deis.jsonc': '{ "apps": { "pages": { "folder": "client" } } }' });

@@ -35,12 +35,19 @@ const siteOf = ({ env, workers, generates, migrates }: Branch): object => ({
 
 const linesOf = ({ env, generates }: Branch) => ({ ...env, ...(generates && { [SECRET]: 'generate' }) });
 
+const filledIn = (env: Branch['env'], app: string): Branch['env'] =>
+  Object.fromEntries(
+    Object.entries(env).map(([name, text]) => [name, text.replace('${{site.url}}', `http://${app}.example.test`)]),
+  );
+
 /** What a user expects of an app. */
 interface Expected {
   /** The names that she has set, changed or removed. */
   readonly own: ReadonlySet<string>;
-  /** The last text of each line that the app was deployed with. */
+  /** The last text of each line that the app was deployed with, unless its value has left with it. */
   readonly lines: Readonly<Record<string, string>>;
+  /** The values of the file that it was last deployed with. */
+  readonly env: Branch['env'];
 }
 
 class History {
@@ -57,7 +64,7 @@ class History {
     first: Branch,
   ) {
     this.#branches = [first];
-    for (const app of ['shop', 'staging']) this.#expect(app, { own: new Set(), lines: linesOf(first) });
+    for (const app of ['shop', 'staging']) this.#expect(app, { own: new Set(), lines: linesOf(first), env: first.env });
   }
 
   async step(): Promise<void> {
@@ -91,14 +98,14 @@ class History {
   }
 
   async #set(app: string): Promise<void> {
-    const { own, lines } = this.#expectedOf(app);
+    const { own, lines, env } = this.#expectedOf(app);
     const name = this.#pick(NAMES);
     const value = this.#pick(['one', 'mine', 'https://sandbox.example/three', null]);
     this.log.push(`Set ${name} of ${app} to ${value}`);
     if ((await this.computer.readConfig(app))[name] === (value ?? undefined)) return;
     await this.computer.setConfig(app, { [name]: value });
     const others = [...own].filter((each) => each !== name);
-    this.#expect(app, { lines, own: new Set((value ?? undefined) === lines[name] ? others : [...others, name]) });
+    this.#expect(app, { lines, env, own: new Set((value ?? undefined) === lines[name] ? others : [...others, name]) });
   }
 
   async #setSecret(app: string): Promise<void> {
@@ -173,7 +180,7 @@ class History {
   async #deploy(app: string): Promise<void> {
     const { computer } = this;
     const branch = this.#nextBranch();
-    const { own, lines } = this.#expectedOf(app);
+    const { own, lines, env } = this.#expectedOf(app);
     const before = await computer.readConfig(app);
     const command = this.#commandOf(app);
     const isFirstSecret = branch.generates && !(SECRET in lines) && !(SECRET in before);
@@ -190,18 +197,18 @@ class History {
 
     const agreed = by === 'Apply and Deploy' ? textOf(shown, 'dialog') : '';
     const now = await computer.readConfig(app);
-    const filled = Object.fromEntries(
-      Object.entries(branch.env).map(([name, text]) => [
-        name,
-        text.replace('${{site.url}}', `http://${app}.example.test`),
-      ]),
+    const filled = filledIn(branch.env, app);
+    // A value with a domain that its line does not give stays.
+    const leaving = Object.entries(filledIn(env, app)).flatMap(([name, value]) =>
+      name in filled || own.has(name) || before[name] !== value ? [] : name,
     );
     for (const name of NAMES) {
       const isKept = own.has(name) && !agreed.includes(name);
       const isEdited = name in filled && branch.env[name] !== lines[name];
       // An unchanged line leaves the value with the domain that it has got since.
       const applies = name in filled && !isKept && (isEdited || own.has(name));
-      assert.equal(now[name], applies ? filled[name] : before[name], `${name} of ${app} is wrong.`);
+      const stays = !applies && !leaving.includes(name);
+      assert.equal(now[name], stays ? before[name] : filled[name], `${name} of ${app} is wrong.`);
       if (isKept && isEdited && now[name] !== filled[name])
         assert.ok(textOf(shown).includes(name), `${name} was not named.`);
     }
@@ -215,7 +222,10 @@ class History {
     if (branch.workers !== undefined) assert.equal(workers === 0, this.#stopped.has(app), `${workers} workers run.`);
     this.#expect(app, {
       own: new Set([...own].filter((name) => !(name in filled) || now[name] !== filled[name])),
-      lines: { ...lines, ...linesOf(branch) },
+      lines: Object.fromEntries(
+        Object.entries({ ...lines, ...linesOf(branch) }).filter(([name]) => !leaving.includes(name)),
+      ),
+      env: branch.env,
     });
   }
 }

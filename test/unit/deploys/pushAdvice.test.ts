@@ -46,9 +46,11 @@ describe("A push's advice", () => {
     it(`asks for it after a change of ${what}`, async (t) =>
       assert.match(await (await pushed(t))(files), /has not deployed shop-api/));
 
-  it('names config:unset for a value that the file has lost', async (t) => {
-    const output = await (await pushed(t))(appFile({ env: {} }));
-    assert.match(output, /deis config:unset -a shop TITLE\)/);
+  it('names config:unset for a secret that the file has lost', async (t) => {
+    const push = await pushed(t);
+    await push(appFile({ env: { API_KEY: 'sesame' } }));
+    const output = await push(appFile({ env: {} }));
+    assert.match(output, /deis config:unset -a shop API_KEY\)/);
     assert.doesNotMatch(output, /config:set/);
   });
 });

@@ -11,8 +11,6 @@ const ORDINARY = /^(?:.{0,3}|true|false)$/s;
 
 const PASSWORD_IN_URL = /:\/\/[^\s:/]{0,100}:(\S{1,300})@/;
 
-const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-
 function formsOf([, value]: NamedValue): string[] {
   const password = PASSWORD_IN_URL.exec(value)?.[1] ?? '';
   // Output is searched line by line, so a key is hidden by its lines.
@@ -22,18 +20,24 @@ function formsOf([, value]: NamedValue): string[] {
     .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)]);
 }
 
-const patternOf = (form: string): string | RegExp =>
-  form.length < LONG ? new RegExp(`(?<![A-Za-z\\d])${escaped(form)}(?![A-Za-z\\d])`, 'g') : form;
+function hideForm(text: string, form: string): string {
+  return text.replaceAll(form, (_, at: number) => {
+    const before = text.charAt(at - 1);
+    // It is the host of a mail address, even if a name such as AUTH_DOMAIN makes it look like a secret.
+    const isHost = before === '@';
+    const isPart = form.length < LONG && /[a-z\d]/i.test(before + text.charAt(at + form.length));
+    return isHost || isPart ? form : form.replaceAll(/.+/g, HIDDEN);
+  });
+}
 
 /** The result keeps the number of lines. */
 export function secretHider(values: readonly NamedValue[]): (text: string) => string {
   const secrets = values.filter((each) => each[1] !== '' && showsSecret(each));
-  const patterns = [...new Set(secrets.flatMap(formsOf))].sort((a, b) => b.length - a.length).map(patternOf);
+  const forms = [...new Set(secrets.flatMap(formsOf))].sort((a, b) => b.length - a.length);
   const entries = secrets.filter(([, value]) => ORDINARY.test(value));
-  const hide = (secret: string): string => secret.replaceAll(/.+/g, HIDDEN);
   return (text) =>
     entries.reduce(
       (rest, [name, value]) => rest.replaceAll(`${name}=${value}`, `${name}=${HIDDEN}`),
-      patterns.reduce<string>((rest, pattern) => rest.replaceAll(pattern, hide), clean(text)),
+      forms.reduce(hideForm, clean(text)),
     );
 }

@@ -16,4 +16,5 @@ unframe() {
 
 # Commands in the background get no input of their own.
 exec 3<&0
-exec "$@" < <(unframe <&3 2> /dev/null) 3<&-
+# The reader outlives its parent, so a command that waits for all its children does not wait for it.
+exec "$@" < <(unframe <&3 2> /dev/null &) 3<&-

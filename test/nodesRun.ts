@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../src/core/model/errors';
-import type { Account } from '../src/core/model/providers/cloud';
+import type { Account } from '../src/core/model/machines/cloud';
 import { newJournal } from '../src/core/model/cluster/journal';
 import { JournalFile } from '../src/core/steps/journalFile';
 import type { Clock } from '../src/core/ports/host';

@@ -1,5 +1,5 @@
 /** Each entry point imports this file first. It is part of `extension.js`, so a descriptor must not import an API client. */
-import { registerDescriptors } from '../core/model/providers/providers';
+import { registerDescriptors } from '../core/model/machines/providers';
 import { digitalOcean } from './digitalocean/descriptor';
 import { local } from './local/descriptor';
 import { practice, practiceToday } from './practice/descriptor';

@@ -7,7 +7,7 @@ import type { Cloud, VendorClient, VendorEndpoint } from '../core/ports/cloud';
 import type { Disposable } from '../core/ports/host';
 import type { Provider, SpeedApi } from '../core/ports/provider';
 import { tokenSecret } from '../core/model/cluster/secretKeys';
-import { type ProviderName, providerTitle, vendorWord } from '../core/model/providers/providers';
+import { type ProviderName, providerTitle, vendorWord } from '../core/model/machines/providers';
 import { assemble, KEEPALIVE_MS } from '../adapters/assembleProvider';
 import { digitalOceanClient } from './digitalocean/cloudApi';
 import { resolveOnSystem } from '../adapters/dns/systemResolver';

@@ -8,7 +8,7 @@ import {
   hasControlPanel,
   isSimulated,
   isOnComputer,
-} from '../core/model/providers/providers';
+} from '../core/model/machines/providers';
 
 /**
  * What commands need of a cluster. In package.json, `!deis.lacks.NAME` hides a command from the palette if no cluster meets the need,

@@ -2,7 +2,7 @@ import type { PlatformName } from '../core/model/cluster/cluster';
 import { isForProduction } from '../core/model/cluster/production';
 import type { ClusterSnapshot } from '../core/model/cluster/snapshot';
 import { isPlatformInstalled } from '../core/model/cluster/units';
-import { isSimulated } from '../core/model/providers/providers';
+import { isSimulated } from '../core/model/machines/providers';
 
 /** The texts that differ between the platforms. */
 interface PlatformWords {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ImageRef } from '../core/model/providers/cloud';
+import type { ImageRef } from '../core/model/machines/cloud';
 import type { Bootstrap } from '../core/model/cluster/cluster';
 import type { EngineSettings } from '../core/ports/engine';
 

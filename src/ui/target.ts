@@ -7,7 +7,7 @@ import { joinNames, capitalize } from '../core/model/format';
 import { GUIDE_STEPS, nextStepOf } from '../core/model/cluster/guideSteps';
 import type { ProductionLine } from '../core/model/cluster/production';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/cluster/snapshot';
-import { providerTitle, machineWord } from '../core/model/providers/providers';
+import { providerTitle, machineWord } from '../core/model/machines/providers';
 import { readArguments, type Arguments } from './arguments';
 import { choose, showInfo } from './dialogs';
 import type { LazyOperator } from './lazyOperator';

@@ -1,7 +1,7 @@
 import type { ListedKey } from '../core/model/cluster/access';
-import { formatPrice, formatHourly } from '../core/model/providers/cost';
+import { formatPrice, formatHourly } from '../core/model/machines/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
-import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers/providers';
+import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/machines/providers';
 import { describeTolerance } from '../core/model/quorum';
 import {
   type ClusterSnapshot,

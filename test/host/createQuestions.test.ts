@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suggest } from '../../src/core/setup/suggest';
-import type { Size } from '../../src/core/model/providers/cloud';
+import type { Size } from '../../src/core/model/machines/cloud';
 import type { Choices } from '../../src/core/model/cluster/requests';
 import type { Operator } from '../../src/core/operator';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';

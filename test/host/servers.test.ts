@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { obstacle } from '../../src/core/model/obstacles';
-import type { ServerLogin } from '../../src/core/model/providers/serverLogin';
+import type { ServerLogin } from '../../src/core/model/machines/serverLogin';
 import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { readArguments } from '../../src/ui/arguments';

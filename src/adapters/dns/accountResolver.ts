@@ -1,4 +1,4 @@
-import type { DomainRecord } from '../../core/model/providers/dns';
+import type { DomainRecord } from '../../core/model/machines/dns';
 import type { CloudApi } from '../../core/ports/cloud';
 
 /** Services that answer with the address in a name, such as `deis.203-0-113-7.sslip.io`. */

@@ -1,6 +1,6 @@
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { SSH_PORT } from '../../core/model/network';
-import { describeLogin, type ServerLogin } from '../../core/model/providers/serverLogin';
+import { describeLogin, type ServerLogin } from '../../core/model/machines/serverLogin';
 import type { Clock, Disposable } from '../../core/ports/host';
 import type { Dialer, NodeConnection, NodeEndpoint, NodeGateway } from '../../core/ports/nodeConnection';
 import { unlessAborted } from '../net/abort';

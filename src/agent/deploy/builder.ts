@@ -2,7 +2,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import pLimit from 'p-limit';
 import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
 import { BUILD_HEAP } from '../../core/model/apps/buildValues';
-import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/providers/nodeNetwork';
+import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/machines/nodeNetwork';
 import { callDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { explainBuild, findBuildError, showsLackOfMemory } from '../../protocol/deploy/explainBuild';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
-import { DEFAULT_VENDOR } from '../../core/model/providers/providers';
+import { DEFAULT_VENDOR } from '../../core/model/machines/providers';
 import type { ReservedIpCalls } from '../../core/ports/cloud';
 import { RESERVED_IP_CALLS } from '../../providers/reservedIpCalls';
 import { messageOf } from '../errors';

@@ -1,4 +1,4 @@
-import { HIDDEN } from '../../core/model/providers/redact';
+import { HIDDEN } from '../../core/model/machines/redact';
 
 /** A part of a path that is this long is hidden, whatever it looks like. */
 const LONG = 20;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { PRIVATE_NETWORKS } from '../../core/model/network';
-import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/providers/servers';
+import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/machines/servers';
 import { DATABASE_PORTS, DATABASE_PROXY, DATABASE_SETTINGS } from '../../protocol/database/server';
 import { MAX_REDIS, REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';

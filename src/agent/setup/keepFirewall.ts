@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { SERVER_TOOL } from '../../core/model/providers/servers';
+import { SERVER_TOOL } from '../../core/model/machines/servers';
 import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
 import { addressesOf, type ClusterView } from '../cluster/clusterView';

@@ -18,7 +18,7 @@ import {
   tokenSecret,
 } from '../model/cluster/secretKeys';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { isPublic, createsMachines, needsToken } from '../model/providers/providers';
+import { isPublic, createsMachines, needsToken } from '../model/machines/providers';
 import { clusterName } from '../model/cluster/names';
 import { parseJson } from '../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';

@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { isPublic } from '../model/providers/providers';
+import { isPublic } from '../model/machines/providers';
 import type { Disposable } from '../ports/host';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';

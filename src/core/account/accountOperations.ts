@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Billed } from '../model/cluster/requests';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import { listBilled } from './billed';
 import type { UnknownClusters } from './unknownClusters';
 

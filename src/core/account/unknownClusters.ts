@@ -1,7 +1,7 @@
 import { ownerName } from '../provision/owner';
 import { ClusterError } from '../model/errors';
 import type { Billed, UnknownCluster } from '../model/cluster/requests';
-import { type ProviderName, providersWithToken } from '../model/providers/providers';
+import { type ProviderName, providersWithToken } from '../model/machines/providers';
 import { partOf, type Cloud } from '../ports/cloud';
 import type { Disposable, Log } from '../ports/host';
 import type { UserTime } from '../watch/pollInterval';

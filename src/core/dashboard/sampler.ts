@@ -1,6 +1,6 @@
 import { isCancelled } from '../model/errors';
 import type { ClusterSnapshot, ClusterState, NodeVitals } from '../model/cluster/snapshot';
-import { startsOnDemand } from '../model/providers/providers';
+import { startsOnDemand } from '../model/machines/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { UserTime } from '../watch/pollInterval';
 import { MAX_COVERED_MS } from './availability';

@@ -2,7 +2,7 @@ import { AppNotes } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DataAtRisk, DatabaseSnapshot } from '../model/data/database';
 import { ignoring, messageOf } from '../model/errors';
-import { PROVIDER_NAMES, createsMachines, isBilled } from '../model/providers/providers';
+import { PROVIDER_NAMES, createsMachines, isBilled } from '../model/machines/providers';
 import type { Run } from '../ports/step';
 
 /** Tags allow no dot, so `shop.cache` becomes `shop:cache`. */

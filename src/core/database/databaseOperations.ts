@@ -13,7 +13,7 @@ import {
 import { appOfDatabase, databaseIdOf, furtherNamesProblem, variableOf } from '../model/data/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/cluster/requests';
-import { isBilled } from '../model/providers/providers';
+import { isBilled } from '../model/machines/providers';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 import type { Databases } from '../ports/database';
 import type { Disposable } from '../ports/host';

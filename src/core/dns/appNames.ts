@@ -1,4 +1,4 @@
-import { isWithin, type DomainRecord } from '../model/providers/dns';
+import { isWithin, type DomainRecord } from '../model/machines/dns';
 import { joinNames } from '../model/format';
 import type { Journal } from '../model/cluster/journal';
 import type { PlatformApps } from '../ports/apps';

@@ -10,8 +10,8 @@ import type { Journal } from '../model/cluster/journal';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName, type DnsChoice } from './appNames';
-import { WHEN_A_NODE_DIES } from '../model/providers/servers';
-import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/providers/providers';
+import { WHEN_A_NODE_DIES } from '../model/machines/servers';
+import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/machines/providers';
 
 /** A server to which the platform's names point. */
 export interface DnsServer {

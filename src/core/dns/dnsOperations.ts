@@ -1,9 +1,9 @@
 import type { ClusterSpec } from '../model/cluster/cluster';
-import { describeMissingZone, freeDomain, isWithin } from '../model/providers/dns';
+import { describeMissingZone, freeDomain, isWithin } from '../model/machines/dns';
 import { invalidInput, notFound } from '../model/errors';
 import { clusterName } from '../model/cluster/names';
 import { HTTP_PORT } from '../model/network';
-import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/providers/providers';
+import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/machines/providers';
 import type { OperatorParts } from '../operations/operatorParts';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/host';

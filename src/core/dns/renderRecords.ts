@@ -1,4 +1,4 @@
-import { TTL_SECONDS, wantedRecords } from '../model/providers/dns';
+import { TTL_SECONDS, wantedRecords } from '../model/machines/dns';
 
 interface RecordsFacts {
   readonly clusterId: string;

@@ -5,8 +5,8 @@ import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf, evaluateSamples, recoveryMs, type Availability } from './samples';
 import { lostUnits } from './moves';
 import { renderReport } from './renderReport';
-import { outageWords, type OutageWords } from '../model/providers/outage';
-import { isBilled } from '../model/providers/providers';
+import { outageWords, type OutageWords } from '../model/machines/outage';
+import { isBilled } from '../model/machines/providers';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 /** A gap is never rounded to nothing. */

@@ -1,5 +1,5 @@
 import { formatDuration } from '../model/format';
-import type { OutageWords } from '../model/providers/outage';
+import type { OutageWords } from '../model/machines/outage';
 import type { DrillMeasurement } from './measurement';
 import { SLOW_MS, type WriteGap } from './rowWriter';
 

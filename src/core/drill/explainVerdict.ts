@@ -1,6 +1,6 @@
 import { formatDuration, joinNames } from '../model/format';
-import type { OutageWords } from '../model/providers/outage';
-import { type ProviderName, descriptorOf, vendorWord } from '../model/providers/providers';
+import type { OutageWords } from '../model/machines/outage';
+import { type ProviderName, descriptorOf, vendorWord } from '../model/machines/providers';
 import type { DrillMeasurement } from './measurement';
 import { losesApp } from './moves';
 import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitor';

@@ -1,5 +1,5 @@
 import { joinNames } from '../model/format';
-import type { OutageWords } from '../model/providers/outage';
+import type { OutageWords } from '../model/machines/outage';
 import type { DrillMeasurement } from './measurement';
 import { losesApp, lostUnits } from './moves';
 import type { Miss, Sample } from './samples';

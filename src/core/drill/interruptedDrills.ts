@@ -4,7 +4,7 @@ import type { Disposable } from '../ports/host';
 import { realTime } from '../watch/pollInterval';
 import { recordDrillEnd, type DrillRecord, type DrillRecords } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower } from './restorePower';
-import { outageWords } from '../model/providers/outage';
+import { outageWords } from '../model/machines/outage';
 
 /** Another window may be killed while this one is open. */
 const CHECK_INTERVAL_MS = 15_000;

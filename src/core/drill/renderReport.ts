@@ -11,8 +11,8 @@ import { describeReservedIpMove } from './reservedIpMove';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS, hostOf } from './visitor';
 import { unitWords, withoutSuffix } from '../model/cluster/units';
-import type { OutageWords } from '../model/providers/outage';
-import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/providers/providers';
+import type { OutageWords } from '../model/machines/outage';
+import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/machines/providers';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;

@@ -1,4 +1,4 @@
-import type { OutageWords } from '../model/providers/outage';
+import type { OutageWords } from '../model/machines/outage';
 import { ensureSameAccount } from '../provision/account';
 import { actionStep } from '../provision/powerSteps';
 import { ClusterError, messageOf } from '../model/errors';

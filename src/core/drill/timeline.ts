@@ -1,4 +1,4 @@
-import type { OutageWords } from '../model/providers/outage';
+import type { OutageWords } from '../model/machines/outage';
 import type { DrillMeasurement } from './measurement';
 import type { MeasuredWrites } from './rowWriter';
 import { partsOf, type Availability, type Span } from './samples';

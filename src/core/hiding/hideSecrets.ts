@@ -1,6 +1,6 @@
 /** Hides secrets in output that may be data, such as an export. Only whole secrets are hidden, so all else arrives as it was printed. */
 import querystring from 'node:querystring';
-import { HIDDEN } from '../model/providers/redact';
+import { HIDDEN } from '../model/machines/redact';
 import { clean, type NamedValue } from './hideValues';
 import { showsSecret } from './showsSecret';
 

@@ -1,5 +1,5 @@
 /** Removes an app's configuration values from what it has printed. Programs escape, wrap and cut off values, so parts are hidden too. */
-import { HIDDEN, Redactor } from '../model/providers/redact';
+import { HIDDEN, Redactor } from '../model/machines/redact';
 import { stripColours } from '../parse/lines';
 
 export type NamedValue = readonly [name: string, value: string];

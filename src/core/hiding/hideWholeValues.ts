@@ -2,7 +2,7 @@
  * Hides values in a drafted file, which has to stay usable. A draft is made only from what a clone of the repository shows, and the
  * rules for output would take words such as "production", or the key of an app, out of it.
  */
-import { HIDDEN, Redactor } from '../model/providers/redact';
+import { HIDDEN, Redactor } from '../model/machines/redact';
 import type { NamedValue } from './hideValues';
 import { showsSecret } from './showsSecret';
 

@@ -6,7 +6,7 @@ import { invalidInput } from '../model/errors';
 import { findPlainValues, secureHostsOf } from '../model/apps/https';
 import { hasLocalHttps } from '../model/cluster/names';
 import { HTTPS_PORT } from '../model/network';
-import { isPublic, hasHostFirewall } from '../model/providers/providers';
+import { isPublic, hasHostFirewall } from '../model/machines/providers';
 import type { Authority, Https } from '../ports/apps';
 import type { Run } from '../ports/step';
 

@@ -1,7 +1,7 @@
 import { hasFinished } from '../operations/finishedSetup';
 import { failureTolerance } from '../model/quorum';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { isBilled } from '../model/providers/providers';
+import { isBilled } from '../model/machines/providers';
 
 /**
  * The steps of the guide that are done when something has happened. VS Code ticks the step `deploy` when the context key

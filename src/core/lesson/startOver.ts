@@ -8,7 +8,7 @@ import { invalidInput } from '../model/errors';
 import { journalSchema } from '../model/cluster/journal';
 import type { OperationContext } from '../model/cluster/requests';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { type ProviderName, isDisposable, machineWord } from '../model/providers/providers';
+import { type ProviderName, isDisposable, machineWord } from '../model/machines/providers';
 import { removeFile, writeFileAtomically } from '../steps/atomicFile';
 
 /** Destroying the old cluster takes about this fraction of the time. */

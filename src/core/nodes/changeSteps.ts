@@ -12,7 +12,7 @@ import type { ClusterSpec } from '../model/cluster/cluster';
 import type { Journal, JournalNode, LeavingNode } from '../model/cluster/journal';
 import { inScope, unverified, type Run, type Step } from '../ports/step';
 import { describeUnfinished } from '../model/cluster/describeChange';
-import { createsMachines, machineWord } from '../model/providers/providers';
+import { createsMachines, machineWord } from '../model/machines/providers';
 import { activeStep } from '../provision/activeStep';
 import { machinesStep } from '../provision/machinesStep';
 import { firewallStep } from '../provision/firewallStep';

@@ -1,6 +1,6 @@
 import { SSH_PORT } from '../model/network';
 import type { OperationContext, PowerDecision, PowerVerb } from '../model/cluster/requests';
-import type { ServerLogin } from '../model/providers/serverLogin';
+import type { ServerLogin } from '../model/machines/serverLogin';
 import { endpointOf } from '../ssh/nodes';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { OperatorParts } from '../operations/operatorParts';

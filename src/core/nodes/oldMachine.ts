@@ -1,7 +1,7 @@
 import { effect, ensureSameAccount } from '../provision/account';
 import type { ClusterSpec } from '../model/cluster/cluster';
 import type { LeavingNode } from '../model/cluster/journal';
-import { isBilled, machineWord } from '../model/providers/providers';
+import { isBilled, machineWord } from '../model/machines/providers';
 import { partOf } from '../ports/cloud';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../steps/poll';

@@ -5,12 +5,12 @@ import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { nodeNamed } from '../ssh/nodes';
 import { powerPlan } from '../provision/powerSteps';
 import type { OperationRunner } from '../operations/operationRunner';
-import type { MachineAction } from '../model/providers/cloud';
+import type { MachineAction } from '../model/machines/cloud';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/cluster/requests';
 import type { Run } from '../ports/step';
 import { invalidInput } from '../model/errors';
 import { quorumSize } from '../model/quorum';
-import { canPowerOn } from '../model/providers/providers';
+import { canPowerOn } from '../model/machines/providers';
 import type { Platform } from '../ports/platform';
 
 const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];

@@ -1,7 +1,7 @@
 /** The provider's part of Resize Nodes. The machine's state decides each step, because any reply can be lost. */
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { ClusterError, ignoring } from '../model/errors';
-import { vendorWord } from '../model/providers/providers';
+import { vendorWord } from '../model/machines/providers';
 import { waitFor, waitForValue } from '../steps/poll';
 import { tryAgain } from '../steps/tryAgain';
 import type { Run } from '../ports/step';

@@ -1,10 +1,10 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { redisNodeMb } from '../model/data/redis';
-import { sizesIn, type Size } from '../model/providers/cloud';
+import { sizesIn, type Size } from '../model/machines/cloud';
 import { DATABASE_NODE_MB } from '../model/data/database';
 import { invalidInput } from '../model/errors';
 import { formatMb, joinNames } from '../model/format';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import type { OperationContext } from '../model/cluster/requests';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { runPlan } from '../steps/runPlan';

@@ -5,7 +5,7 @@ import { describeWork, type Work } from '../model/cluster/access';
 import { unfinishedChange } from '../model/cluster/describeChange';
 import { ClusterError, messageOf } from '../model/errors';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/cluster/journal';
-import { type ProviderName, DEFAULT_VENDOR } from '../model/providers/providers';
+import { type ProviderName, DEFAULT_VENDOR } from '../model/machines/providers';
 import { clusterName } from '../model/cluster/names';
 import { endpointOf } from '../ssh/nodes';
 import { JournalFile, JournalFolder } from '../steps/journalFile';

@@ -1,6 +1,6 @@
 import { ignoring, messageOf } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
-import { createsMachines } from '../model/providers/providers';
+import { createsMachines } from '../model/machines/providers';
 import { parsePublicKey, type PublicKey } from '../model/publicKey';
 import type { RosterStore, RosterView } from '../ports/access';
 import type { Run } from '../ports/step';

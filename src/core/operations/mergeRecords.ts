@@ -1,8 +1,8 @@
 import { hasFinished } from './finishedSetup';
-import { isSameRecord } from '../model/providers/dns';
+import { isSameRecord } from '../model/machines/dns';
 import { type ClusterError, invalidInput } from '../model/errors';
 import type { Journal, JournalNode } from '../model/cluster/journal';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import { clusterName } from '../model/cluster/names';
 
 /** What the account and the nodes show. */

@@ -5,7 +5,7 @@ import { ensureSameAccount } from '../provision/account';
 import { ensureQuorum, explainFailure, outdatedRecords } from '../provision/explain';
 import type { ClusterSpec } from '../model/cluster/cluster';
 import type { OperationContext } from '../model/cluster/requests';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { Activity } from '../steps/lock';
 import type { RunningOperations } from '../steps/runningOperations';
 import { runPlan } from '../steps/runPlan';

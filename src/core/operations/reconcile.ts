@@ -1,7 +1,7 @@
 /** Decides whether the journal or the cluster's roster is newer. Clocks are not compared. */
 import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
-import { createsMachines, isPublic } from '../model/providers/providers';
+import { createsMachines, isPublic } from '../model/machines/providers';
 import type { PlatformRun } from '../ports/platform';
 import type { RosterStore, RosterView } from '../ports/access';
 import type { Run } from '../ports/step';

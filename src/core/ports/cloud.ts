@@ -13,8 +13,8 @@ import type {
   ReservedIp,
   Size,
   SshKey,
-} from '../model/providers/cloud';
-import type { DomainRecord, StoredRecord } from '../model/providers/dns';
+} from '../model/machines/cloud';
+import type { DomainRecord, StoredRecord } from '../model/machines/dns';
 import { invalidInput } from '../model/errors';
 import type { EngineSettings } from './engine';
 import type { Clock } from './host';

@@ -1,5 +1,5 @@
 import type { Duplex, Readable } from 'node:stream';
-import type { ServerLogin } from '../model/providers/serverLogin';
+import type { ServerLogin } from '../model/machines/serverLogin';
 import type { Disposable } from './host';
 
 /** How to log in to a node. Keys are OpenSSH public key lines without comment: `ssh-ed25519 AAAA…`. */

@@ -3,9 +3,9 @@ import type { PlatformPorts } from '../model/cluster/exposure';
 import type { UnitNames } from '../model/cluster/snapshot';
 import type { NodeConnection } from './nodeConnection';
 import type { Member } from '../model/quorum';
-import type { Image, ImageRef, Size } from '../model/providers/cloud';
+import type { Image, ImageRef, Size } from '../model/machines/cloud';
 import type { Obstacle, Verdict } from '../model/obstacles';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { Finding } from './provider';
 import type { ServerSoftware } from './servers';
 

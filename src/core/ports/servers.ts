@@ -1,9 +1,9 @@
 import type { PlatformPorts } from '../model/cluster/exposure';
 import type { Obstacle } from '../model/obstacles';
-import type { ServerLogin } from '../model/providers/serverLogin';
+import type { ServerLogin } from '../model/machines/serverLogin';
 import type { NodeConnection } from './nodeConnection';
 import type { Duplex } from 'node:stream';
-import type { NamedServer } from '../model/providers/serverNames';
+import type { NamedServer } from '../model/machines/serverNames';
 
 /** What a platform puts on a server of the user. */
 export interface ServerSoftware {

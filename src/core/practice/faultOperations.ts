@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { FaultSchema, type Fault } from '../../../practice/src/protocol';
 import { invalidInput } from '../model/errors';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { FaultWatch } from './faultWatch';
 
 /** Simulated failures. */

@@ -1,7 +1,7 @@
 import type { ActiveFault, Fault } from '../../../practice/src/protocol';
 import { invalidInput } from '../model/errors';
 import type { SimulatedFailure } from '../model/cluster/requests';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { FaultApi, Provider } from '../ports/provider';
 import type { UserTime } from '../watch/pollInterval';

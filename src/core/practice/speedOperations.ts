@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { SPEED_RULE, SpeedSchema } from '../../../practice/src/protocol';
 import type { OperatorParts } from '../operations/operatorParts';
 import { invalidInput } from '../model/errors';
-import { PROVIDER_NAMES, type ProviderName, hasScaledTime } from '../model/providers/providers';
+import { PROVIDER_NAMES, type ProviderName, hasScaledTime } from '../model/machines/providers';
 import type { Speed } from '../ports/provider';
 
 export interface SpeedOperations {

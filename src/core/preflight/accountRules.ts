@@ -1,10 +1,10 @@
-import type { Account } from '../model/providers/cloud';
+import type { Account } from '../model/machines/cloud';
 import { MIN_NODES, type ClusterSpec } from '../model/cluster/cluster';
 import { freePrefix, nodeNames } from '../model/cluster/names';
 import type { Survey } from './survey';
 import { evaluate } from './verdict';
 import { obstacle, type Obstacle, type Verdict } from '../model/obstacles';
-import { machineWord, type AtProvider, vendorWord } from '../model/providers/providers';
+import { machineWord, type AtProvider, vendorWord } from '../model/machines/providers';
 import { capitalize } from '../model/format';
 
 /** `Blue (ann@example.com)`, or only the address when the API names no team. */

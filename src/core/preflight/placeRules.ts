@@ -1,9 +1,9 @@
-import { sizesIn, type Region, type Size, type Image } from '../model/providers/cloud';
+import { sizesIn, type Region, type Size, type Image } from '../model/machines/cloud';
 import type { ClusterSpec } from '../model/cluster/cluster';
-import { formatMoney } from '../model/providers/cost';
+import { formatMoney } from '../model/machines/cost';
 import { formatMb, joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import type { Planning } from '../ports/platformTraits';
 
 /** Nodes read their user data from the metadata service. */

@@ -1,6 +1,6 @@
-import type { Account, Size } from '../model/providers/cloud';
+import type { Account, Size } from '../model/machines/cloud';
 import type { ClusterSpec } from '../model/cluster/cluster';
-import { formatMoney, formatPrice, priceOf } from '../model/providers/cost';
+import { formatMoney, formatPrice, priceOf } from '../model/machines/cost';
 import { capitalize, formatMb } from '../model/format';
 import { listPorts } from '../model/network';
 import { failureTolerance, quorumSize } from '../model/quorum';
@@ -8,7 +8,7 @@ import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/cluster/names';
 import { describeTeam } from './accountRules';
 import type { PlanTexts } from '../ports/platformTraits';
-import { WHEN_A_NODE_DIES } from '../model/providers/servers';
+import { WHEN_A_NODE_DIES } from '../model/machines/servers';
 import {
   descriptorOf,
   isBilled,
@@ -18,7 +18,7 @@ import {
   vendorWord,
   billingOf,
   machineWord,
-} from '../model/providers/providers';
+} from '../model/machines/providers';
 import { unassignedCost } from '../model/cluster/reservedIp';
 
 export interface PlanFacts {

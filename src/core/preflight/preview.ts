@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../model/cluster/cluster';
-import { priceOf } from '../model/providers/cost';
+import { priceOf } from '../model/machines/cost';
 import { listPorts } from '../model/network';
 import type { OperationContext, PlanPreview } from '../model/cluster/requests';
 import { offers } from '../ports/cloud';

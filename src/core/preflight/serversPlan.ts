@@ -1,5 +1,5 @@
 import { listPorts } from '../model/network';
-import { DRILL_TIMER_MINUTES, UNDO_COMMAND } from '../model/providers/servers';
+import { DRILL_TIMER_MINUTES, UNDO_COMMAND } from '../model/machines/servers';
 import type { ServerCheck } from '../ports/servers';
 import {
   bullets,

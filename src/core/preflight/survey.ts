@@ -1,7 +1,7 @@
 import { once, setMaxListeners } from 'node:events';
-import type { DomainRecord } from '../model/providers/dns';
+import type { DomainRecord } from '../model/machines/dns';
 import { ClusterError, timedOut } from '../model/errors';
-import type { Account, Image, Region, Size } from '../model/providers/cloud';
+import type { Account, Image, Region, Size } from '../model/machines/cloud';
 import type { ClusterSpec } from '../model/cluster/cluster';
 import type { OperationContext } from '../model/cluster/requests';
 import type { Finding, Provider } from '../ports/provider';

@@ -4,7 +4,7 @@ import { isAutomaticDomain, type DnsChoice } from '../dns/appNames';
 import { findBackupTrouble, findWithoutRoom } from '../model/data/backups';
 import type { AccessKey } from '../model/cluster/access';
 import type { ProductionLine, ProductionStatus } from '../model/cluster/production';
-import { hasAccount } from '../model/providers/providers';
+import { hasAccount } from '../model/machines/providers';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 
 export interface ProductionFacts {

@@ -1,9 +1,9 @@
 import type { ClusterError } from '../model/errors';
 import { clusterTag } from '../model/cluster/cluster';
-import type { Account } from '../model/providers/cloud';
+import type { Account } from '../model/machines/cloud';
 import type { Run } from '../ports/step';
 import { clusterName, firewallName } from '../model/cluster/names';
-import { isBilled, machineWord } from '../model/providers/providers';
+import { isBilled, machineWord } from '../model/machines/providers';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
 import { instanceIds, readMachines } from './readMachines';

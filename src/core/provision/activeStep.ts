@@ -1,7 +1,7 @@
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import type { ClusterSpec } from '../model/cluster/cluster';
 import { timedOut } from '../model/errors';
-import { machineWord, billedNote } from '../model/providers/providers';
+import { machineWord, billedNote } from '../model/machines/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../steps/poll';
 import type { Run, Step } from '../ports/step';

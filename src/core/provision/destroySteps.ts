@@ -1,10 +1,10 @@
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag, type ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import { machineWord, isBilled, vendorWord } from '../model/providers/providers';
+import { machineWord, isBilled, vendorWord } from '../model/machines/providers';
 import { clusterSecrets } from '../model/cluster/secretKeys';
-import { formatHourly } from '../model/providers/cost';
+import { formatHourly } from '../model/machines/cost';
 import { waitFor } from '../steps/poll';
 import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';

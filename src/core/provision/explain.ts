@@ -1,6 +1,6 @@
 import { ClusterError, invalidInput } from '../model/errors';
 import { clusterName } from '../model/cluster/names';
-import { hasHostFirewall } from '../model/providers/providers';
+import { hasHostFirewall } from '../model/machines/providers';
 import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
 import type { Run } from '../ports/step';
 import { endpointOf } from '../ssh/nodes';

@@ -1,4 +1,4 @@
-import type { Firewall, FirewallRule, FirewallSpec } from '../model/providers/cloud';
+import type { Firewall, FirewallRule, FirewallSpec } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import {
@@ -13,7 +13,7 @@ import {
 import type { Journal } from '../model/cluster/journal';
 import { clusterName, firewallName } from '../model/cluster/names';
 import { SSH_PORT } from '../model/network';
-import { hasHostFirewall, machineWord } from '../model/providers/providers';
+import { hasHostFirewall, machineWord } from '../model/machines/providers';
 import { offers, partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { effect } from './account';

@@ -1,4 +1,4 @@
-import type { Firewall, FirewallRule } from '../model/providers/cloud';
+import type { Firewall, FirewallRule } from '../model/machines/cloud';
 import { ClusterError, invalidInput, notFound } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
 import { listPorts } from '../model/network';

@@ -1,5 +1,5 @@
 import { commandFailed } from '../model/errors';
-import { billedNote } from '../model/providers/providers';
+import { billedNote } from '../model/machines/providers';
 import { runCommand, succeeds } from '../ssh/command';
 import { nodesInScope, withNode } from '../ssh/nodes';
 import { systemctl } from '../ssh/systemctl';

@@ -1,7 +1,7 @@
 import { clusterTag } from '../model/cluster/cluster';
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import type { JournalNode } from '../model/cluster/journal';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 import { effect } from './account';

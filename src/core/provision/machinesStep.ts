@@ -1,7 +1,7 @@
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag, type ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError, notFound } from '../model/errors';
-import { isPublic, machineWord, vendorWord } from '../model/providers/providers';
+import { isPublic, machineWord, vendorWord } from '../model/machines/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { offers, partOf } from '../ports/cloud';
 import type { PlatformSetup } from '../ports/platform';

@@ -1,6 +1,6 @@
-import type { SshKey } from '../model/providers/cloud';
+import type { SshKey } from '../model/machines/cloud';
 import { ClusterError } from '../model/errors';
-import { vendorWord } from '../model/providers/providers';
+import { vendorWord } from '../model/machines/providers';
 import { partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { Stopwatch } from '../steps/stopwatch';

@@ -1,5 +1,5 @@
 import { firewallName } from '../model/cluster/names';
-import type { Firewall, FirewallRule } from '../model/providers/cloud';
+import type { Firewall, FirewallRule } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import { coversMachine, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/cluster/exposure';
 

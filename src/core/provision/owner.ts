@@ -1,5 +1,5 @@
 import { ClusterError } from '../model/errors';
-import type { Account } from '../model/providers/cloud';
+import type { Account } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import type { Journal } from '../model/cluster/journal';
 import type { Provider } from '../ports/provider';

@@ -1,7 +1,7 @@
 import { invalidInput, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
 import { quorumSize } from '../model/quorum';
-import { createsMachines } from '../model/providers/providers';
+import { createsMachines } from '../model/machines/providers';
 import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';

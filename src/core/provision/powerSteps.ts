@@ -1,8 +1,8 @@
-import type { Machine, MachineActionType } from '../model/providers/cloud';
+import type { Machine, MachineActionType } from '../model/machines/cloud';
 import { ClusterError, messageOf, notFound } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/cluster/requests';
-import { hasOwnKernel, machineWord, vendorWord } from '../model/providers/providers';
+import { hasOwnKernel, machineWord, vendorWord } from '../model/machines/providers';
 import { ensureSameEngine } from './owner';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, withNode } from '../ssh/nodes';

@@ -1,4 +1,4 @@
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import type { Journal } from '../model/cluster/journal';
 import type { Machines } from '../ports/cloud';

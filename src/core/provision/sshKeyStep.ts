@@ -1,9 +1,9 @@
 import { describeKey, readPrivateKey } from '../ssh/keys/privateKey';
 import { fingerprintOf } from '../ssh/keys/sshFormat';
-import type { SshKey } from '../model/providers/cloud';
+import type { SshKey } from '../model/machines/cloud';
 import { ClusterError } from '../model/errors';
 import { sshKeyName } from '../model/cluster/names';
-import { vendorWord } from '../model/providers/providers';
+import { vendorWord } from '../model/machines/providers';
 import { partOf } from '../ports/cloud';
 import { record, type Run, type Step } from '../ports/step';
 import { effect, ensureSameAccount } from './account';

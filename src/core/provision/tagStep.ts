@@ -1,7 +1,7 @@
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import { ClusterError } from '../model/errors';
-import { vendorWord } from '../model/providers/providers';
+import { vendorWord } from '../model/machines/providers';
 import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';

@@ -2,7 +2,7 @@ import type { Fault } from '../../../practice/src/protocol';
 import { quorumSize } from '../model/quorum';
 import { readExactTime } from '../steps/poll';
 import { withNode } from '../ssh/nodes';
-import type { MachineActionType } from '../model/providers/cloud';
+import type { MachineActionType } from '../model/machines/cloud';
 import type { NodeCondition, Scene } from './scene';
 import type { Change } from './changes';
 import type { PlatformRun } from '../ports/platform';

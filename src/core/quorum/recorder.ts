@@ -1,4 +1,4 @@
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';

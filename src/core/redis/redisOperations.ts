@@ -2,7 +2,7 @@ import { AppNotes, type DataLoss } from '../operations/appNotes';
 import { refuse } from '../model/apps/appRules';
 import { ignoring, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
-import { createsMachines } from '../model/providers/providers';
+import { createsMachines } from '../model/machines/providers';
 import {
   addRedisProblem,
   REDIS_MEMORY_MB,

@@ -1,5 +1,5 @@
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
-import { isBilled, machineWord, type ProviderName, type AtProvider } from '../model/providers/providers';
+import { isBilled, machineWord, type ProviderName, type AtProvider } from '../model/machines/providers';
 import type { OperationContext } from '../model/cluster/requests';
 import { describeOtherIps, unassignedCost } from '../model/cluster/reservedIp';
 import { offers, partOf, type Cloud } from '../ports/cloud';

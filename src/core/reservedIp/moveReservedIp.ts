@@ -1,5 +1,5 @@
 import { effect } from '../provision/account';
-import type { ReservedIp } from '../model/providers/cloud';
+import type { ReservedIp } from '../model/machines/cloud';
 import { ClusterError } from '../model/errors';
 import { readExactTime } from '../steps/poll';
 import { Stopwatch } from '../steps/stopwatch';

@@ -3,7 +3,7 @@ import { REFUSED } from '../provision/deletions';
 import { ClusterError, ignoring } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
 import { describeOtherIps } from '../model/cluster/reservedIp';
-import { machineWord, vendorWord } from '../model/providers/providers';
+import { machineWord, vendorWord } from '../model/machines/providers';
 import { readExactTime } from '../steps/poll';
 import { Stopwatch } from '../steps/stopwatch';
 import { tryAgain } from '../steps/tryAgain';

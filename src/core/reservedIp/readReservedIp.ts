@@ -1,4 +1,4 @@
-import type { ReservedIp } from '../model/providers/cloud';
+import type { ReservedIp } from '../model/machines/cloud';
 import type { JournalNode } from '../model/cluster/journal';
 import { tryAgain } from '../steps/tryAgain';
 import { waitForValue } from '../steps/poll';

@@ -4,7 +4,7 @@ import { instanceIds, readMachines } from '../provision/readMachines';
 import { ClusterError, isCancelled } from '../model/errors';
 import { nodesWithRouter } from '../model/cluster/router';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { startsOnDemand } from '../model/providers/providers';
+import { startsOnDemand } from '../model/machines/providers';
 import type { Disposable } from '../ports/host';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime, type UserTime } from '../watch/pollInterval';

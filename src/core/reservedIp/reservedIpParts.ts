@@ -4,7 +4,7 @@ import { obtainReservedIp } from './obtainReservedIp';
 import { holderOf, readSettled } from './readReservedIp';
 import { ClusterError } from '../model/errors';
 import { wildcardDomain } from '../model/cluster/names';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import { readDomain } from '../ssh/readDomain';
 import type { Findings, Part } from '../ports/nodes';
 import type { Settings } from '../ports/admin';

@@ -6,7 +6,7 @@ import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { OperationContext } from '../model/cluster/requests';
 import { tokenSecret } from '../model/cluster/secretKeys';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { vendorWord, tokenRulesOf } from '../model/providers/providers';
+import { vendorWord, tokenRulesOf } from '../model/machines/providers';
 import { clusterName } from '../model/cluster/names';
 import type { ReservedIpMover, MoverState } from '../ports/nodes';
 import { type Cloud, partOf } from '../ports/cloud';

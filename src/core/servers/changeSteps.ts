@@ -1,4 +1,4 @@
-import { describeLogin, type ServerLogin } from '../model/providers/serverLogin';
+import { describeLogin, type ServerLogin } from '../model/machines/serverLogin';
 import { nodeNamed } from '../ssh/nodes';
 import { inScope, type Run, type Step } from '../ports/step';
 import { hostFirewallStep } from './hostFirewall';

@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../model/cluster/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal, JournalNode } from '../model/cluster/journal';
 import { obstacle } from '../model/obstacles';
-import type { ServerLogin } from '../model/providers/serverLogin';
+import type { ServerLogin } from '../model/machines/serverLogin';
 import type { Planning } from '../ports/platformTraits';
 import type { Provider } from '../ports/provider';
 import type { FitServer, ServerCheck } from '../ports/servers';

@@ -1,8 +1,8 @@
 import type { Deletions } from '../provision/deletions';
 import { ClusterError } from '../model/errors';
 import type { OperationContext } from '../model/cluster/requests';
-import { describeLogin, type ServerLogin } from '../model/providers/serverLogin';
-import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../model/providers/servers';
+import { describeLogin, type ServerLogin } from '../model/machines/serverLogin';
+import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../model/machines/servers';
 import { record, unverified, type Run, type Step } from '../ports/step';
 import { serverNodes, withServer } from './withServer';
 

@@ -1,6 +1,6 @@
 import { invalidInput } from '../model/errors';
 import type { Journal } from '../model/cluster/journal';
-import type { ServerLogin } from '../model/providers/serverLogin';
+import type { ServerLogin } from '../model/machines/serverLogin';
 import { withNode } from '../ssh/nodes';
 import type { Planning } from '../ports/platformTraits';
 import type { Provider } from '../ports/provider';

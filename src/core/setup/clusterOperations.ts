@@ -11,7 +11,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { prepareCluster } from './prepareCluster';
 import { type Interrupted, resumeCluster } from './resumeCluster';
 import { readChoices, suggest } from './suggest';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { Planning } from '../ports/platformTraits';
 import { stepsFor } from '../ports/step';
 import type { Known } from '../preflight/preflight';

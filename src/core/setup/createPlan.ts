@@ -8,7 +8,7 @@ import { createPortCheck } from '../provision/portCheck';
 import { sshKeyStep } from '../provision/sshKeyStep';
 import { tagStep } from '../provision/tagStep';
 import type { ClusterSpec } from '../model/cluster/cluster';
-import { createsMachines, hasHostFirewall } from '../model/providers/providers';
+import { createsMachines, hasHostFirewall } from '../model/machines/providers';
 import type { Platform } from '../ports/platform';
 import { startAlongside, type Step } from '../ports/step';
 import { nodeImageStep } from '../provision/nodeImageStep';

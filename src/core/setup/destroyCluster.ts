@@ -10,7 +10,7 @@ import { beginDestroy, endFailedDestroy } from '../provision/partlyDeleted';
 import type { OperationContext } from '../model/cluster/requests';
 import type { Journal } from '../model/cluster/journal';
 import { mayHaveReservedIp } from '../model/cluster/reservedIp';
-import { createsMachines } from '../model/providers/providers';
+import { createsMachines } from '../model/machines/providers';
 import { clusterName } from '../model/cluster/names';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from '../operations/operatorParts';

@@ -4,7 +4,7 @@ import { noteDangling } from '../provision/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../provision/owner';
 import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/cluster/names';
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
 import type { OperationContext } from '../model/cluster/requests';
 import { offers, type Cloud, partOf } from '../ports/cloud';
@@ -15,14 +15,8 @@ import { clusterSecrets } from '../model/cluster/secretKeys';
 import { readByTagAndIds } from '../provision/readMachines';
 import { joinNames } from '../model/format';
 import type { OperatorParts } from '../operations/operatorParts';
-import { UNDO_COMMAND } from '../model/providers/servers';
-import {
-  PROVIDER_NAMES,
-  type ProviderName,
-  isBilled,
-  createsMachines,
-  machineWord,
-} from '../model/providers/providers';
+import { UNDO_COMMAND } from '../model/machines/servers';
+import { PROVIDER_NAMES, type ProviderName, isBilled, createsMachines, machineWord } from '../model/machines/providers';
 
 type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 

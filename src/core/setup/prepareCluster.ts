@@ -13,7 +13,7 @@ import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/host';
 import { newJournal } from '../model/cluster/journal';
 import { bootstrapHostKeySecret, privateKeySecret } from '../model/cluster/secretKeys';
-import { isBilled } from '../model/providers/providers';
+import { isBilled } from '../model/machines/providers';
 import { withServers } from '../servers/checkServers';
 
 interface ClusterStart {

@@ -1,7 +1,7 @@
-import { sizesIn } from '../model/providers/cloud';
+import { sizesIn } from '../model/machines/cloud';
 import { ignoring } from '../model/errors';
 import type { Choices, Preferences, Suggestion } from '../model/cluster/requests';
-import { descriptorOf, type ProviderName } from '../model/providers/providers';
+import { descriptorOf, type ProviderName } from '../model/machines/providers';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Planning } from '../ports/platformTraits';
 import { cheapestFitting, hasUserData } from '../preflight/placeRules';

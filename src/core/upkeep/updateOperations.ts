@@ -7,7 +7,7 @@ import type { Journal } from '../model/cluster/journal';
 import { describeMisfits, type Misfit } from '../model/apps/misfits';
 import { describeProgress, type OperationContext } from '../model/cluster/requests';
 import type { ClusterSnapshot, NodeUpkeep } from '../model/cluster/snapshot';
-import { hasHostFirewall } from '../model/providers/providers';
+import { hasHostFirewall } from '../model/machines/providers';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../steps/poll';
 import { runPlan, type PlanOptions } from '../steps/runPlan';

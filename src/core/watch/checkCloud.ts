@@ -1,7 +1,7 @@
 import { findDenyingFirewall, separatesNodes } from '../provision/nodeTraffic';
 import { ClusterError } from '../model/errors';
 import { findExposure } from '../model/cluster/exposure';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 import { offers } from '../ports/cloud';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import type { FirewallList } from './firewallList';

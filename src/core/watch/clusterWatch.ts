@@ -1,6 +1,6 @@
 import { ClusterError, isCancelled } from '../model/errors';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import type { ProviderName } from '../model/providers/providers';
+import type { ProviderName } from '../model/machines/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Cache } from './cache';

@@ -1,5 +1,5 @@
 import { describeAbilities } from '../model/cluster/abilities';
-import { accruedCost, addPrices, isWorthACent, type Price } from '../model/providers/cost';
+import { accruedCost, addPrices, isWorthACent, type Price } from '../model/machines/cost';
 import { capitalize, joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import type {
@@ -10,7 +10,7 @@ import type {
   ReservedIpSnapshot,
   Software,
 } from '../model/cluster/snapshot';
-import { type AtProvider, isBilled, machineWord } from '../model/providers/providers';
+import { type AtProvider, isBilled, machineWord } from '../model/machines/providers';
 import { unassignedPrice, unassignedCost } from '../model/cluster/reservedIp';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';

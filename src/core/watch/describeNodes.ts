@@ -5,8 +5,8 @@ import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
-import { DRILL_TIMER } from '../model/providers/outage';
-import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/providers/providers';
+import { DRILL_TIMER } from '../model/machines/outage';
+import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/machines/providers';
 import { isDiskNearlyFull } from '../model/disks';
 
 /** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */

@@ -1,5 +1,5 @@
-import type { Firewall } from '../model/providers/cloud';
-import type { ProviderName } from '../model/providers/providers';
+import type { Firewall } from '../model/machines/cloud';
+import type { ProviderName } from '../model/machines/providers';
 import type { Provider } from '../ports/provider';
 import type { UserTime } from './pollInterval';
 import { partOf } from '../ports/cloud';

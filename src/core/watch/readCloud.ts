@@ -1,10 +1,10 @@
 import { withOwnAddress } from '../provision/readMachines';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
-import type { Machine } from '../model/providers/cloud';
+import type { Machine } from '../model/machines/cloud';
 import { clusterTag } from '../model/cluster/cluster';
-import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/providers/cost';
+import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/machines/cost';
 import type { ClusterError } from '../model/errors';
-import { isBilled, machineWord } from '../model/providers/providers';
+import { isBilled, machineWord } from '../model/machines/providers';
 import type { Provider } from '../ports/provider';
 import type { MachineSeen } from './observation';
 import type { TrackedCluster } from './tracked';

@@ -5,7 +5,7 @@ import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { isLongWithoutQuorum } from './seenVotes';
 import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/data/database';
-import { machineWord } from '../model/providers/providers';
+import { machineWord } from '../model/machines/providers';
 
 export interface Quorum {
   readonly members: number;

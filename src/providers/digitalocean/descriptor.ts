@@ -1,4 +1,4 @@
-import type { ProviderDescriptor } from '../../core/model/providers/descriptor';
+import type { ProviderDescriptor } from '../../core/model/machines/descriptor';
 
 const PANEL = 'https://cloud.digitalocean.com';
 

@@ -1,4 +1,4 @@
-import type { Machine, MachineActionType, MachineRequest } from '../../core/model/providers/cloud';
+import type { Machine, MachineActionType, MachineRequest } from '../../core/model/machines/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { CloudApi } from '../../core/ports/cloud';
 import { call, callUnlessMissing, type Access, type CallSpec } from './call';

@@ -1,4 +1,4 @@
-import type { FirewallRule, FirewallSpec } from '../../core/model/providers/cloud';
+import type { FirewallRule, FirewallSpec } from '../../core/model/machines/cloud';
 import type { CloudApi } from '../../core/ports/cloud';
 import { call, callUnlessMissing, type Access, type CallSpec } from './call';
 import { checkedTag, segment } from './identifiers';

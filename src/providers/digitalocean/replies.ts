@@ -9,7 +9,7 @@ import type {
   Region,
   Size,
   SshKey,
-} from '../../core/model/providers/cloud';
+} from '../../core/model/machines/cloud';
 
 /**
  * Schemas of DigitalOcean's replies and their conversion to the types in `model/cloud.ts`. Unknown fields are ignored. Names

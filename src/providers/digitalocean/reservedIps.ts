@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import * as v from 'valibot';
-import type { ReservedIp } from '../../core/model/providers/cloud';
+import type { ReservedIp } from '../../core/model/machines/cloud';
 import { invalidInput } from '../../core/model/errors';
 import type { ReservedIps } from '../../core/ports/cloud';
 import { call, callUnlessMissing, type Access, type CallSpec } from './call';

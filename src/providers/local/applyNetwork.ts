@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { invalidInput } from '../../core/model/errors';
-import { NODE_NETWORK_FILE, parseNodeNetwork, type NodeNetwork } from '../../core/model/providers/nodeNetwork';
+import { NODE_NETWORK_FILE, parseNodeNetwork, type NodeNetwork } from '../../core/model/machines/nodeNetwork';
 import type { Container } from './containers';
 import type { Docker } from './docker';
 

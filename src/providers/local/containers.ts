@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
-import type { MachineActionType } from '../../core/model/providers/cloud';
+import type { MachineActionType } from '../../core/model/machines/cloud';
 import { ClusterError, notFound } from '../../core/model/errors';
 import { LOCAL_VOLUME } from '../../core/model/data/folders';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';

@@ -1,4 +1,4 @@
-import type { Machine } from '../../core/model/providers/cloud';
+import type { Machine } from '../../core/model/machines/cloud';
 import { clusterTag } from '../../core/model/cluster/cluster';
 import type { MachineCreation, Machines } from '../../core/ports/cloud';
 import type { Container, Containers } from './containers';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { isLoopback } from '../../adapters/net/serviceUrl';
-import type { NodeNetwork } from '../../core/model/providers/nodeNetwork';
+import type { NodeNetwork } from '../../core/model/machines/nodeNetwork';
 import { gatewayOf, OWN_RANGE } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { label, nameOf } from './labels';

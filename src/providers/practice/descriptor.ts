@@ -1,4 +1,4 @@
-import type { ProviderDescriptor } from '../../core/model/providers/descriptor';
+import type { ProviderDescriptor } from '../../core/model/machines/descriptor';
 import { digitalOcean } from '../digitalocean/descriptor';
 
 const { words, defaultSize, billing, dns, calls } = digitalOcean;

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { ClusterError } from '../../core/model/errors';
 import { obstacle, warning } from '../../core/model/obstacles';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
 import type { FitServer, ServerCheck, ServerLogins, ServerSoftware, WantedServers } from '../../core/ports/servers';
 import { isPrivate, privateCards, publicAddressOf } from './addresses';

@@ -1,8 +1,8 @@
 /** The servers' part of the plan, in markdown. */
 import { formatMb } from '../../core/model/format';
 import { listPorts } from '../../core/model/network';
-import { describeLogin } from '../../core/model/providers/serverLogin';
-import { SERVER_TOOL } from '../../core/model/providers/servers';
+import { describeLogin } from '../../core/model/machines/serverLogin';
+import { SERVER_TOOL } from '../../core/model/machines/servers';
 import type { ServerSoftware } from '../../core/ports/servers';
 import { plain } from '../../core/preflight/planDocument';
 import type { Card } from './facts';

@@ -1,5 +1,5 @@
 import { commandFailed } from '../../core/model/errors';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
 import { splitLines } from '../../core/parse/lines';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
 import type { ServerSoftware } from '../../core/ports/servers';

@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Machine, MachineActionType } from '../../core/model/providers/cloud';
+import type { Machine, MachineActionType } from '../../core/model/machines/cloud';
 import { clusterTag } from '../../core/model/cluster/cluster';
 import { ClusterError, invalidInput, notFound } from '../../core/model/errors';
-import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/providers/servers';
+import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/machines/servers';
 import type { Machines } from '../../core/ports/cloud';
 import type { ServerLogins } from '../../core/ports/servers';
 import type { KnownServer, KnownServers } from './knownServers';

@@ -1,7 +1,7 @@
 import { formatMb } from '../../core/model/format';
 import { obstacle, warning, type Obstacle } from '../../core/model/obstacles';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
-import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../../core/model/providers/servers';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
+import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../../core/model/machines/servers';
 import type { ServerSoftware } from '../../core/ports/servers';
 import type { Facts } from './facts';
 import { groupBy } from './groupBy';

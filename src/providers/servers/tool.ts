@@ -1,6 +1,6 @@
 import { commandFailed } from '../../core/model/errors';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
-import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/providers/servers';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
+import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/machines/servers';
 import { splitLines } from '../../core/parse/lines';
 import { excerpt } from '../../core/parse/reply';
 import { quote } from '../../core/parse/shellWord';

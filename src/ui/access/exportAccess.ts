@@ -8,7 +8,7 @@ import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { FILTERS } from './accessFiles';
 import { askPassphrase } from '../askPassphrase';
-import { isPublic, isOnComputer, isOnServers } from '../../core/model/providers/providers';
+import { isPublic, isOnComputer, isOnServers } from '../../core/model/machines/providers';
 
 /** Saves a file that gives another computer full access to the cluster. */
 export const exportAccess: Command = async ({ operator, log }, call) => {

@@ -4,7 +4,7 @@ import { computerNameProblem, type ListedKey } from '../../core/model/cluster/ac
 import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/cluster/secretKeys';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { needsToken, machineWord, vendorWord } from '../../core/model/providers/providers';
+import { needsToken, machineWord, vendorWord } from '../../core/model/machines/providers';
 import type { Command, Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';

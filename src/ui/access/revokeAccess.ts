@@ -1,7 +1,7 @@
 import { NO_KEYS, type ListedKey } from '../../core/model/cluster/access';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isOnServers, isPublic, vendorWord } from '../../core/model/providers/providers';
+import { isOnServers, isPublic, vendorWord } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { choose, confirm, showInfo, showWarning } from '../dialogs';

@@ -5,7 +5,7 @@ import {
   type AtProvider,
   providerTitle,
   providersWithToken,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 
 /**
  * Finds out whose token a command is about, and checks a program's arguments against `allowed`. While only one vendor takes a

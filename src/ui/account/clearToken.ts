@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { ownerName } from '../../core/provision/owner';
-import { addPrices, formatPrice } from '../../core/model/providers/cost';
+import { addPrices, formatPrice } from '../../core/model/machines/cost';
 import { ClusterError } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { Billed } from '../../core/model/cluster/requests';
 import { tokenSecret } from '../../core/model/cluster/secretKeys';
-import { type AtProvider, machineWord, vendorWord } from '../../core/model/providers/providers';
+import { type AtProvider, machineWord, vendorWord } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
 import { showWarning, tell } from '../dialogs';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { Account } from '../../core/model/providers/cloud';
+import type { Account } from '../../core/model/machines/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { tokenRulesOf, machineWord, vendorWord, type AtProvider } from '../../core/model/providers/providers';
+import { tokenRulesOf, machineWord, vendorWord, type AtProvider } from '../../core/model/machines/providers';
 import { tokenSecret } from '../../core/model/cluster/secretKeys';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';

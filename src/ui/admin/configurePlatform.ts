@@ -10,7 +10,7 @@ import { tellNextStep } from '../setup/nextStep';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import type { ProviderName } from '../../core/model/providers/providers';
+import type { ProviderName } from '../../core/model/machines/providers';
 
 /** Changes domain and SSH key of the platform. The current values are preselected. */
 export const configurePlatform: Command = async ({ operator }, call) => {

@@ -1,7 +1,7 @@
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { ignoring } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/providers/providers';
+import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/machines/providers';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';

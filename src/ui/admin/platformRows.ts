@@ -1,6 +1,6 @@
 import { hasAbility } from '../../core/model/cluster/abilities';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/cluster/snapshot';
-import { machineWord } from '../../core/model/providers/providers';
+import { machineWord } from '../../core/model/machines/providers';
 import { Target } from '../target';
 import { groupIcon } from '../rows/icons';
 import { knownHealths, summarizeKnownUnits, describeKnownUnits, unitRow } from '../units/unitRows';

@@ -1,6 +1,6 @@
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { FORMAT_TITLES, type AlertStatus } from '../../core/model/cluster/alerts';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from '../rows/icons';

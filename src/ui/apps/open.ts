@@ -5,7 +5,7 @@ import { ClusterError } from '../../core/model/errors';
 import { localHost } from '../../core/model/cluster/names';
 import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { isOnComputer, isPublic } from '../../core/model/providers/providers';
+import { isOnComputer, isPublic } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';

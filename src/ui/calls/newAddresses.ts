@@ -2,7 +2,7 @@
 import type { DomainEvent } from '../../core/deploy/guess/plan/newAddresses';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { joinNames } from '../../core/model/format';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { showWarning } from '../dialogs';

@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/apps/checks';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent } from '../calls/stuck';

@@ -1,7 +1,7 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/dashboard/closestToLimit';
 import { findPeriods, MAX_COVERED_MS, type Period } from '../../core/dashboard/availability';
 import type { Sample, NodeSample } from '../../core/dashboard/sample';
-import { formatCostSoFar, formatPrice } from '../../core/model/providers/cost';
+import { formatCostSoFar, formatPrice } from '../../core/model/machines/cost';
 import { capitalize, formatMb } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/cluster/snapshot';
 import { canResize } from '../needs';
@@ -13,7 +13,7 @@ import {
   isOnComputer,
   isOnServers,
   machineWord,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import { type Traffic, type Steps, VITALS, startOfStep } from '../../core/model/apps/traffic';
 
 /** Percent or load by time; null where nothing was measured. */

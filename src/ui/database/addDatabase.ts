@@ -5,7 +5,7 @@ import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/data
 import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/data/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { formatMb, joinNames } from '../../core/model/format';
-import { isBilled } from '../../core/model/providers/providers';
+import { isBilled } from '../../core/model/machines/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';

@@ -2,7 +2,7 @@ import { isCancelled, messageOf } from '../../core/model/errors';
 import { nextStepOf } from '../../core/model/cluster/guideSteps';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPlatformInstalled } from '../../core/model/cluster/units';
-import { DEFAULT_VENDOR } from '../../core/model/providers/providers';
+import { DEFAULT_VENDOR } from '../../core/model/machines/providers';
 import type { Services } from '../calls/services';
 import { createForUser } from '../setup/createCluster';
 import type { Hosting } from '../setup/places';

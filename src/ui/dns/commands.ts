@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import { isForProduction } from '../../core/model/cluster/production';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { findBrowserAddress } from '../apps/browserAddress';
 import type { Command, Services } from '../calls/services';

@@ -16,8 +16,8 @@ import { reportError } from '../reportError';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
-import { DRILL_TIMER, outageWords } from '../../core/model/providers/outage';
-import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers/providers';
+import { DRILL_TIMER, outageWords } from '../../core/model/machines/outage';
+import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/machines/providers';
 import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 

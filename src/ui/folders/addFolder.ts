@@ -1,5 +1,5 @@
 import { invalidInput } from '../../core/model/errors';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/data/folders';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { AddedFolder, FolderRequest } from '../../core/ports/folders';

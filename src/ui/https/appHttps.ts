@@ -1,7 +1,7 @@
 /** What an app's row says about HTTPS. */
 import type { App } from '../../core/model/cluster/apps';
 import { joinNames } from '../../core/model/format';
-import { isPublic } from '../../core/model/providers/providers';
+import { isPublic } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/cluster/apps';
 import { authorityTitle, isStaging, SHARED_QUOTA } from '../../core/model/apps/https';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/apps';

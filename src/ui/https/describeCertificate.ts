@@ -1,6 +1,6 @@
 import { SHARED_QUOTA, type Certificate } from '../../core/model/apps/https';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { isPublic } from '../../core/model/providers/providers';
+import { isPublic } from '../../core/model/machines/providers';
 import { age } from '../words';
 
 interface Words {

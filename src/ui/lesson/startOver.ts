@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../core/model/cluster/cluster';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isDisposable, isSimulated } from '../../core/model/providers/providers';
+import { isDisposable, isSimulated } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { readArguments } from '../arguments';
 import type { Command, Services } from '../calls/services';

@@ -4,7 +4,7 @@ import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseServer';
 import { confirmChange, describePrice, ensurePossible, forecastChange, reportChange } from './changeNodes';
-import { isOnServers } from '../../core/model/providers/providers';
+import { isOnServers } from '../../core/model/machines/providers';
 
 export const addNode = clusterCommand(
   {

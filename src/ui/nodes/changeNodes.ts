@@ -4,10 +4,10 @@ import type {
   NodeChangeResult,
   NodeVerb,
 } from '../../core/nodes/memberOperations';
-import { formatPrice } from '../../core/model/providers/cost';
+import { formatPrice } from '../../core/model/machines/cost';
 import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
-import { isBilled, canPowerOn, isSimulated, isOnComputer, machineWord } from '../../core/model/providers/providers';
+import { isBilled, canPowerOn, isSimulated, isOnComputer, machineWord } from '../../core/model/machines/providers';
 import { capitalize } from '../../core/model/format';
 import { confirm, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';

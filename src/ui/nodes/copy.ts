@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import type { NodeAccess } from '../../core/nodes/nodeOperations';
 import { notFound } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/cluster/snapshot';
-import { descriptorOf, hasControlPanel } from '../../core/model/providers/providers';
+import { descriptorOf, hasControlPanel } from '../../core/model/machines/providers';
 import { nodeCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';

@@ -12,7 +12,7 @@ import { instanceRow } from '../units/unitRows';
 import type { Instance } from '../rows/unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from '../upkeep/upkeepRows';
 import { processesWithoutUnit, processName } from '../../core/model/apps/processes';
-import { machineWord, hasAccount } from '../../core/model/providers/providers';
+import { machineWord, hasAccount } from '../../core/model/machines/providers';
 import { capitalize, formatMb } from '../../core/model/format';
 import { showProcess, type ShownProcess } from '../apps/appProcesses';
 

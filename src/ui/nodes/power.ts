@@ -3,7 +3,7 @@ import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import { isPlatformInstalled, unitWords } from '../../core/model/cluster/units';
-import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers/providers';
+import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/machines/providers';
 import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { showInfo, tell } from '../dialogs';

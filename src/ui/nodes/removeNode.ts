@@ -5,7 +5,7 @@ import { withProgress } from '../progress';
 import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
-import { isOnServers, machineWord } from '../../core/model/providers/providers';
+import { isOnServers, machineWord } from '../../core/model/machines/providers';
 import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { machineWord, hasAccount } from '../../core/model/providers/providers';
+import { machineWord, hasAccount } from '../../core/model/machines/providers';
 import type { Findings } from '../../core/ports/nodes';
 import type { RepairOperations } from '../../core/nodes/repairOperations';
 import { clusterCommand } from '../calls/frames';

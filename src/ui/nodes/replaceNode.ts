@@ -5,7 +5,7 @@ import { withProgress } from '../progress';
 import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../servers/chooseServer';
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
-import { isOnServers, machineWord } from '../../core/model/providers/providers';
+import { isOnServers, machineWord } from '../../core/model/machines/providers';
 import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
 import { guardNodes } from '../calls/keepData';
 

@@ -1,5 +1,5 @@
 import type { SizeOffer } from '../../core/nodes/resizeOperations';
-import { formatMoney, formatPrice, priceOf } from '../../core/model/providers/cost';
+import { formatMoney, formatPrice, priceOf } from '../../core/model/machines/cost';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';

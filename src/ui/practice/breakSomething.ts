@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
-import { isSimulated, type ProviderName } from '../../core/model/providers/providers';
+import { isSimulated, type ProviderName } from '../../core/model/machines/providers';
 import type { SimulatedFailure } from '../../core/model/cluster/requests';
 import { hasMachine } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';

@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { SimulatedFailure } from '../../core/model/cluster/requests';
-import { isSimulated, providerTitle, machineWord } from '../../core/model/providers/providers';
+import { isSimulated, providerTitle, machineWord } from '../../core/model/machines/providers';
 import { describeFault } from './faultWords';
 import { FAULT_ICON, FAULTS_ICON } from '../rows/icons';
 import { Row } from '../rows/row';

@@ -1,4 +1,4 @@
-import { type ProviderName, isSimulated, providerTitle, PROVIDER_NAMES } from '../../core/model/providers/providers';
+import { type ProviderName, isSimulated, providerTitle, PROVIDER_NAMES } from '../../core/model/machines/providers';
 import { choose } from '../dialogs';
 import type { LazyOperator } from '../lazyOperator';
 import { resolveTarget, type Call } from '../target';

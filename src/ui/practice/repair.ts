@@ -1,4 +1,4 @@
-import type { ProviderName } from '../../core/model/providers/providers';
+import type { ProviderName } from '../../core/model/machines/providers';
 import type { SimulatedFailure } from '../../core/model/cluster/requests';
 import type { Command } from '../calls/services';
 import { showInfo, choose } from '../dialogs';

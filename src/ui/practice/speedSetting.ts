@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Services } from '../calls/services';
 import { reportError } from '../reportError';
 import { readEngineSettings } from '../settings';
-import { PROVIDER_NAMES, isSimulated } from '../../core/model/providers/providers';
+import { PROVIDER_NAMES, isSimulated } from '../../core/model/machines/providers';
 
 /** Applies a changed `deis.practice.speed` to the practice clouds that run. Others start with it. */
 export function followSpeedSetting({ operator, log }: Services): vscode.Disposable {

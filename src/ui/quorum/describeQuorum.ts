@@ -1,6 +1,6 @@
 import { describeTolerance } from '../../core/model/quorum';
 import { type ClusterSnapshot, type NodeSnapshot, harmfulOverload } from '../../core/model/cluster/snapshot';
-import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/providers/providers';
+import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/machines/providers';
 import type { Speed } from '../../core/ports/provider';
 import type { Line } from '../../core/quorum/lines';
 import type { QuorumRecord } from '../../core/quorum/quorumFiles';

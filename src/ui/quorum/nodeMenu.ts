@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { canSplitNetwork, canPowerOn } from '../../core/model/providers/providers';
+import { canSplitNetwork, canPowerOn } from '../../core/model/machines/providers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import { isAlone } from '../../core/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { canSplitNetwork, isSimulated } from '../../core/model/providers/providers';
+import { canSplitNetwork, isSimulated } from '../../core/model/machines/providers';
 import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';
 import type { Services } from '../calls/services';
 import { reportError } from '../reportError';

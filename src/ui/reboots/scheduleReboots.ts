@@ -6,7 +6,7 @@ import {
   WINDOW_HOURS,
   type RebootWindow,
 } from '../../core/model/cluster/reboots';
-import { isOnServers, isPublic } from '../../core/model/providers/providers';
+import { isOnServers, isPublic } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/frames';

@@ -1,6 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { tokenRulesOf, machineWord, vendorWord } from '../../core/model/providers/providers';
+import { tokenRulesOf, machineWord, vendorWord } from '../../core/model/machines/providers';
 import { parseToken } from '../../core/parse/token';
 import { breakLinks } from '../breakLinks';
 import { clusterCommand } from '../calls/frames';

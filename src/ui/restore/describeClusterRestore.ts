@@ -6,7 +6,7 @@ import {
   type RestoredApp,
   type RestoredCluster,
 } from '../../core/model/data/restoreCluster';
-import { TTL_SECONDS } from '../../core/model/providers/dns';
+import { TTL_SECONDS } from '../../core/model/machines/dns';
 import { joinNames } from '../../core/model/format';
 import { escapeMarkdown } from '../words';
 import { formatTime } from '../backups/chooseBackup';

@@ -4,7 +4,7 @@ import type { App, AppDetails } from '../../core/model/cluster/apps';
 import type { Certificate } from '../../core/model/apps/https';
 import { internalAddress } from '../../core/model/cluster/names';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
-import { isPublic } from '../../core/model/providers/providers';
+import { isPublic } from '../../core/model/machines/providers';
 import { describeCertificate } from '../https/describeCertificate';
 import { menuSuffix } from '../needs';
 import { appTarget } from '../target';

@@ -1,6 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
-import { isOnServers } from '../../core/model/providers/providers';
-import { describeLogin, type ServerLogin } from '../../core/model/providers/serverLogin';
+import { isOnServers } from '../../core/model/machines/providers';
+import { describeLogin, type ServerLogin } from '../../core/model/machines/serverLogin';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { isCancelled } from '../../core/model/errors';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
-import type { NamedServer } from '../../core/model/providers/serverNames';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
+import type { NamedServer } from '../../core/model/machines/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers, UnknownHostKey } from '../../core/ports/servers';
 import type { Purpose } from '../../core/servers/serverOperations';

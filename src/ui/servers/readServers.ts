@@ -1,6 +1,6 @@
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import type { ServerLogin } from '../../core/model/providers/serverLogin';
-import { parseServerName, type NamedServer } from '../../core/model/providers/serverNames';
+import type { ServerLogin } from '../../core/model/machines/serverLogin';
+import { parseServerName, type NamedServer } from '../../core/model/machines/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers } from '../../core/ports/servers';
 import type { Purpose } from '../../core/servers/serverOperations';

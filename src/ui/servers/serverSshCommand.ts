@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { hasCode, invalidInput } from '../../core/model/errors';
-import type { ServerLogin, SshHop } from '../../core/model/providers/serverLogin';
+import type { ServerLogin, SshHop } from '../../core/model/machines/serverLogin';
 import { commandLine, slashed } from '../terminals/sshCommand';
 
 const HEADER = '# Written by Copy SSH Command of Deis: Cheap Cluster.';

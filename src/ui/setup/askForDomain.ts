@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isWithin } from '../../core/model/providers/dns';
+import { isWithin } from '../../core/model/machines/dns';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/apps/domain';
 import {
@@ -8,7 +8,7 @@ import {
   isSimulated,
   isOnServers,
   vendorWord,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { showError } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { platformNameOf, type PlatformName } from '../../core/model/cluster/cluster';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Choices } from '../../core/model/cluster/requests';
-import { type ProviderName, isOnComputer } from '../../core/model/providers/providers';
+import { type ProviderName, isOnComputer } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { ClusterSpec } from '../../core/model/cluster/cluster';
 import { freePrefix } from '../../core/model/cluster/names';
 import type { OwnKey } from '../../core/model/cluster/requests';
-import { isBilled } from '../../core/model/providers/providers';
+import { isBilled } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { askForPlace, TITLE, type Site } from './askForPlace';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';

@@ -3,7 +3,7 @@ import { hasAbility } from '../../core/model/cluster/abilities';
 import { hasPlatform } from '../../core/model/cluster/apps';
 import { invalidInput, isCancelled } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';

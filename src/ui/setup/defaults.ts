@@ -1,6 +1,6 @@
-import type { ImageRef } from '../../core/model/providers/cloud';
+import type { ImageRef } from '../../core/model/machines/cloud';
 import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
-import { DEFAULT_VENDOR } from '../../core/model/providers/providers';
+import { DEFAULT_VENDOR } from '../../core/model/machines/providers';
 import type { Choices, Preferences } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { readSetting } from '../settings';

@@ -1,6 +1,6 @@
 import { hasFinished } from '../../core/operations/finishedSetup';
 import { capitalize } from '../../core/model/format';
-import { isBilled, machineWord } from '../../core/model/providers/providers';
+import { isBilled, machineWord } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 
 /** What a cancelled setup has created may cost money. Requested machines may appear after the cancel. */

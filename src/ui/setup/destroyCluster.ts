@@ -1,4 +1,4 @@
-import { formatPrice } from '../../core/model/providers/cost';
+import { formatPrice } from '../../core/model/machines/cost';
 import {
   isBilled,
   isSimulated,
@@ -7,7 +7,7 @@ import {
   machineWord,
   DEFAULT_VENDOR,
   type AtProvider,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import type { UnknownCluster } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';

@@ -1,6 +1,6 @@
-import { sizesIn } from '../../core/model/providers/cloud';
+import { sizesIn } from '../../core/model/machines/cloud';
 import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster/cluster';
-import { formatMoney } from '../../core/model/providers/cost';
+import { formatMoney } from '../../core/model/machines/cost';
 import { freePrefix } from '../../core/model/cluster/names';
 import { failureTolerance } from '../../core/model/quorum';
 import { WITHOUT_RESERVED_IP, unassignedCost } from '../../core/model/cluster/reservedIp';
@@ -12,7 +12,7 @@ import {
   machineWord,
   vendorWord,
   hasAccount,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
 import { askForServers } from '../servers/askForServers';

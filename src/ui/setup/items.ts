@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { formatMoney } from '../../core/model/providers/cost';
+import { formatMoney } from '../../core/model/machines/cost';
 import { DATABASE_NODE_MB } from '../../core/model/data/database';
-import { sizesIn, type Size } from '../../core/model/providers/cloud';
+import { sizesIn, type Size } from '../../core/model/machines/cloud';
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { formatMb } from '../../core/model/format';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';

@@ -1,7 +1,7 @@
 /** Which new clusters get HTTPS, and what the caller is told if one has none. */
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { HTTPS_PORT } from '../../core/model/network';
-import { isOnServers, isPublic } from '../../core/model/providers/providers';
+import { isOnServers, isPublic } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { readSetting } from '../settings';
 

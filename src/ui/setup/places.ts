@@ -1,5 +1,5 @@
 import type { ClusterSpec, PlatformName } from '../../core/model/cluster/cluster';
-import { type ProviderName, providerTitle } from '../../core/model/providers/providers';
+import { type ProviderName, providerTitle } from '../../core/model/machines/providers';
 import type { EngineSettings } from '../../core/ports/engine';
 import type { Choice } from '../wizard';
 

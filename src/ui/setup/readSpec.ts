@@ -3,7 +3,7 @@ import { parseDomain } from '../../core/model/apps/domain';
 import { invalidInput } from '../../core/model/errors';
 import { freePrefix } from '../../core/model/cluster/names';
 import type { Preferences } from '../../core/model/cluster/requests';
-import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../core/model/providers/providers';
+import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { ClusterSpec } from '../../core/model/cluster/cluster';
-import { formatPrice } from '../../core/model/providers/cost';
+import { formatPrice } from '../../core/model/machines/cost';
 import type { Remedy } from '../../core/model/errors';
 import { authorityTitle } from '../../core/model/apps/https';
 import type { Obstacle } from '../../core/model/obstacles';
@@ -12,7 +12,7 @@ import {
   isOnServers,
   reachedFrom,
   machineWord,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';

@@ -14,7 +14,7 @@ import { machinesOf } from '../rows/subsystems';
 import { count } from '../words';
 import { isPlatformInstalled } from '../../core/model/cluster/units';
 import { isForProduction } from '../../core/model/cluster/production';
-import { isOnComputer } from '../../core/model/providers/providers';
+import { isOnComputer } from '../../core/model/machines/providers';
 import { describeCancelled } from './describeCancelled';
 import { tellNextStep } from './nextStep';
 

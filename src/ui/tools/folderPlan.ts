@@ -4,7 +4,7 @@ import type { Note } from '../../core/deploy/guess/frameworks/framework';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
-import { HIDDEN } from '../../core/model/providers/redact';
+import { HIDDEN } from '../../core/model/machines/redact';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { callerOf, planForProgram, readPlanRequest } from '../deploy/forProgram';

@@ -1,7 +1,7 @@
 /** Connects the tools to VS Code, which shows each confirmation. */
 import * as vscode from 'vscode';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
-import { providerTitle } from '../../core/model/providers/providers';
+import { providerTitle } from '../../core/model/machines/providers';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { cancelledBy } from '../progress';

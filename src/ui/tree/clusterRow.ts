@@ -1,4 +1,4 @@
-import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/providers/cost';
+import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/machines/cost';
 import { capitalize } from '../../core/model/format';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { redisSection } from '../redis/redisRows';
@@ -12,7 +12,7 @@ import {
   billingOf,
   machineWord,
   vendorWord,
-} from '../../core/model/providers/providers';
+} from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import {

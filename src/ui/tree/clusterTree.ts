@@ -14,7 +14,7 @@ import { Row } from '../rows/row';
 import { healthOf, healthOfProcess } from '../../core/model/cluster/units';
 import { findLacks } from '../needs';
 import { processesWithoutUnit, processName } from '../../core/model/apps/processes';
-import { isSimulated } from '../../core/model/providers/providers';
+import { isSimulated } from '../../core/model/machines/providers';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;

@@ -1,4 +1,4 @@
-import { formatMoney, formatPrice } from '../../core/model/providers/cost';
+import { formatMoney, formatPrice } from '../../core/model/machines/cost';
 import { capitalize } from '../../core/model/format';
 import type { UnknownCluster, StepProgress } from '../../core/model/cluster/requests';
 import type { LazyOperator } from '../lazyOperator';
@@ -9,7 +9,7 @@ import { faultsRow } from '../practice/faultRows';
 import { UNKNOWN_CLUSTER_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
-import { machineWord } from '../../core/model/providers/providers';
+import { machineWord } from '../../core/model/machines/providers';
 
 /** The parent of the view's top rows. `notes` has the progress of each cluster's running step. */
 export function rootRow(operator: LazyOperator, notes: ReadonlyMap<string, StepProgress>): Row {

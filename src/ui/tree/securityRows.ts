@@ -8,7 +8,7 @@ import { wildcardDomain } from '../../core/model/cluster/names';
 import { describeMoving } from '../../core/model/cluster/reservedIp';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPlatformInstalled } from '../../core/model/cluster/units';
-import { descriptorOf, isOnComputer, isOnServers, reachedFrom } from '../../core/model/providers/providers';
+import { descriptorOf, isOnComputer, isOnServers, reachedFrom } from '../../core/model/machines/providers';
 import type { Operator } from '../../core/operator';
 import { platformWords } from '../platformWords';
 import { Target } from '../target';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { addPrices, formatPrice } from '../../core/model/providers/cost';
+import { addPrices, formatPrice } from '../../core/model/machines/cost';
 import type { UnknownCluster } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot, ClusterState } from '../../core/model/cluster/snapshot';
-import { PROVIDER_NAMES, isBilled } from '../../core/model/providers/providers';
+import { PROVIDER_NAMES, isBilled } from '../../core/model/machines/providers';
 import type { LazyOperator } from '../lazyOperator';
 import {
   CLUSTER_STATES,

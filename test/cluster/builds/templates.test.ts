@@ -142,7 +142,13 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     await assert.rejects(deployPlan(cluster, 'bot', folder), { fix });
     await operator.apps.setSettings(id, 'bot', { commands: [`worker: ${fix.command}`] }, context);
     assert.ok((await deploy(cluster, 'bot', { kind: 'docker', folder, counts: { web: 0, worker: 1 } })).hasOnlyWorkers);
-    const [again] = await runPlan(cluster, 'bot', folder, (_deployment, work) => work({ ...context, write() {} }), {});
+    const [again] = await runPlan(
+      cluster,
+      'bot',
+      folder,
+      (_deployment, work) => work({ ...context, write: () => undefined }),
+      {},
+    );
     assert.ok(again?.hasOnlyWorkers);
   });
 

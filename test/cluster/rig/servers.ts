@@ -9,7 +9,7 @@ import { createClock } from '../../../src/adapters/net/clock';
 import { createServerLogins } from '../../../src/adapters/ssh/login/serverLogins';
 import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { cloudConfigText } from '../../../src/core/provision/cloudConfigText';
-import type { ServerLogin } from '../../../src/core/model/providers/serverLogin';
+import type { ServerLogin } from '../../../src/core/model/machines/serverLogin';
 import { eventually } from './eventually';
 import { Machine } from './machine';
 import { stage } from './stage';

@@ -12,7 +12,7 @@ import { agentSocket } from '../../../src/adapters/ssh/login/findKeys';
 import { createServerLogins, type SshLogins } from '../../../src/adapters/ssh/login/serverLogins';
 import { isRefused } from '../../../src/core/model/errors';
 import { clusterSecrets } from '../../../src/core/model/cluster/secretKeys';
-import { serverLoginSchema, type ServerLogin } from '../../../src/core/model/providers/serverLogin';
+import { serverLoginSchema, type ServerLogin } from '../../../src/core/model/machines/serverLogin';
 import type { SecretStore } from '../../../src/core/ports/host';
 import type { LoginAnswers, UnknownHostKey } from '../../../src/core/ports/servers';
 import { serverSshCommand } from '../../../src/ui/servers/serverSshCommand';

@@ -5,7 +5,7 @@ import { findKnownHost } from '../../../src/adapters/ssh/config/knownHosts';
 import { listHosts } from '../../../src/adapters/ssh/config/listHosts';
 import { readConfig } from '../../../src/adapters/ssh/config/readConfig';
 import { resolveRoute, type Route } from '../../../src/adapters/ssh/config/resolveRoute';
-import { describeHop } from '../../../src/core/model/providers/serverLogin';
+import { describeHop } from '../../../src/core/model/machines/serverLogin';
 import { whyNot } from './openssh';
 import { SshHome } from './sshHome';
 

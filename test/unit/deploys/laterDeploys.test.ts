@@ -100,7 +100,12 @@ describe('What is built', LEFT_TO_CI, () => {
   it("is the root's Dockerfile if no build is recorded", async (t) => {
     const cluster = await MemoryCluster.start(t);
     const computer = new Computer(t, cluster, { Dockerfile, code: 'own' });
-    await computer.core.deploys.deploy('one', 'shop', { kind: 'image', image: 'nginx' }, { ...CONTEXT, write() {} });
+    await computer.core.deploys.deploy(
+      'one',
+      'shop',
+      { kind: 'image', image: 'nginx' },
+      { ...CONTEXT, write: () => undefined },
+    );
 
     assert.deepEqual(await computer.deployAsProgram('shop'), []);
 

@@ -1,7 +1,7 @@
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { CloudApi } from '../../../src/core/ports/cloud';
-import type { StoredRecord } from '../../../src/core/model/providers/dns';
-import type { Machine, MachineAction, Firewall, SshKey } from '../../../src/core/model/providers/cloud';
+import type { StoredRecord } from '../../../src/core/model/machines/dns';
+import type { Machine, MachineAction, Firewall, SshKey } from '../../../src/core/model/machines/cloud';
 import { fingerprintOf } from '../../../src/core/ssh/keys/sshFormat';
 import type { FakeClock } from './fakeClock';
 import { FakeReservedIps } from './fakeReservedIps';

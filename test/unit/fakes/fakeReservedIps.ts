@@ -1,4 +1,4 @@
-import type { ReservedIp } from '../../../src/core/model/providers/cloud';
+import type { ReservedIp } from '../../../src/core/model/machines/cloud';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { ReservedIps } from '../../../src/core/ports/cloud';
 

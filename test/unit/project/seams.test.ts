@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { PROVIDER_NAMES } from '../../../src/core/model/providers/providers';
+import { PROVIDER_NAMES } from '../../../src/core/model/machines/providers';
 import ts from 'typescript';
 
 const sources = (folder: string): string[] =>
@@ -39,7 +39,7 @@ const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/p
 
 /** Where vendors are listed. docs/architecture.md refers to this list. */
 const LISTS_OF_VENDORS = [
-  'core/model/providers/providers.ts',
+  'core/model/machines/providers.ts',
   'providers/descriptors.ts',
   'providers/providers.ts',
   'providers/reservedIpCalls.ts',
@@ -53,7 +53,7 @@ describe('the seam to the providers', () => {
     const asking = /\b(isSimulated|isOnServers|isOnComputer|isPractice|providerKind)\b/;
 
     assert.deepEqual(
-      findTokens('src/core', asking, ['core/model/providers/providers.ts', 'core/model/providers/descriptor.ts']),
+      findTokens('src/core', asking, ['core/model/machines/providers.ts', 'core/model/machines/descriptor.ts']),
       [],
     );
   });
@@ -64,7 +64,7 @@ describe('the seam to the providers', () => {
       `(?:[!=]==|case|includes\\(|startsWith\\()\\s*${name}|${name}(?: [!=]==|\\]\\.includes)`,
     );
     const comparing = sources('src/core').filter(
-      (file) => file !== 'src/core/model/providers/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
+      (file) => file !== 'src/core/model/machines/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
     );
 
     assert.deepEqual(comparing, []);

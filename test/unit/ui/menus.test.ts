@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../../../src/core/model/cluster/snapshot';
-import { PROVIDER_NAMES } from '../../../src/core/model/providers/providers';
+import { PROVIDER_NAMES } from '../../../src/core/model/machines/providers';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
 import { findLacks, menuSuffix } from '../../../src/ui/needs';

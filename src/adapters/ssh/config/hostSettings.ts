@@ -1,5 +1,5 @@
 import { invalidInput } from '../../../core/model/errors';
-import type { ServerName } from '../../../core/model/providers/serverNames';
+import type { ServerName } from '../../../core/model/machines/serverNames';
 import { matchesList } from './patterns';
 import type { ConfigLine } from './readConfig';
 import { expandTokens } from './sshUser';

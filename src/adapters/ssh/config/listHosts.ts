@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { describeLogin } from '../../../core/model/providers/serverLogin';
+import { describeLogin } from '../../../core/model/machines/serverLogin';
 import type { ConfiguredHost } from '../../../core/ports/servers';
 import { readConfig, type ConfigLine } from './readConfig';
 import { resolveRoute } from './resolveRoute';

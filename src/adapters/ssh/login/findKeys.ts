@@ -1,7 +1,7 @@
 import path from 'node:path';
 import ssh2, { type BaseAgent, type ParsedKey } from 'ssh2';
 import type { KeyBlock } from '../../../core/ssh/keys/keyText';
-import type { SshHop } from '../../../core/model/providers/serverLogin';
+import type { SshHop } from '../../../core/model/machines/serverLogin';
 import { unlessAborted } from '../../net/abort';
 import { DEFAULT_AGENT, DEFAULT_KEYS } from '../config/resolveRoute';
 import type { SshUser } from '../config/sshUser';

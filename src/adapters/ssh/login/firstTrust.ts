@@ -1,6 +1,6 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { describeHop, type SshHop } from '../../../core/model/providers/serverLogin';
+import { describeHop, type SshHop } from '../../../core/model/machines/serverLogin';
 import type { LoginAnswers } from '../../../core/ports/servers';
 import type { KnownHost, KnownKey } from '../config/knownHosts';
 import { algorithmsOf, fingerprint, HOST_KEY_TYPES, toLine, type PinnedKeys } from '../hostKeys';

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { Client, ClientChannel } from 'ssh2';
 import { ClusterError } from '../../../core/model/errors';
-import { describeHop, type SshHop } from '../../../core/model/providers/serverLogin';
+import { describeHop, type SshHop } from '../../../core/model/machines/serverLogin';
 import type { Clock } from '../../../core/ports/host';
 import { unlessAborted } from '../../net/abort';
 import { dial, unreachable } from '../../net/dialer';

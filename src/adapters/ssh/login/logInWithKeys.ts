@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { describeHop, type SshHop } from '../../../core/model/providers/serverLogin';
+import { describeHop, type SshHop } from '../../../core/model/machines/serverLogin';
 import type { LoginAnswers } from '../../../core/ports/servers';
 import type { SshUser } from '../config/sshUser';
 import type { Transport } from '../transport';

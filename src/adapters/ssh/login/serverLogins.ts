@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { ClusterError, hasCode } from '../../../core/model/errors';
-import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/providers/serverLogin';
-import type { NamedServer } from '../../../core/model/providers/serverNames';
+import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/machines/serverLogin';
+import type { NamedServer } from '../../../core/model/machines/serverNames';
 import type { Clock, SecretStore } from '../../../core/ports/host';
 import type { NodeConnection, NodeEndpoint } from '../../../core/ports/nodeConnection';
 import type { ConfiguredHost, LoginAnswers, ServerLogins } from '../../../core/ports/servers';

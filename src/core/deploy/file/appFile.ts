@@ -54,11 +54,8 @@ export const mistakeInLine = (fileLine: number, problem: string): DeployFailure 
   new DeployFailure(
     `Nothing was changed, because ${APP_FILE} has a mistake in line ${fileLine}. ${problem}`,
     { code: 'invalidInput' },
-    { fileLine },
+    { fileLine, fileProblem: problem },
   );
-
-/** The problem of such a mistake, for a file that exists only in memory. */
-export const withoutLine = (message: string): string => message.replace(/^.*? has a mistake in line \d+\. /, '');
 
 export const mistakeAt = (document: Document, keys: JSONPath, problem: string): DeployFailure =>
   mistakeInLine(lineOf(document, keys), problem);

@@ -1,6 +1,6 @@
-import type { ImageRef } from '../providers/cloud';
-import type { ServerLogin } from '../providers/serverLogin';
-import type { ProviderName } from '../providers/providers';
+import type { ImageRef } from '../machines/cloud';
+import type { ServerLogin } from '../machines/serverLogin';
+import type { ProviderName } from '../machines/providers';
 
 export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];

@@ -1,4 +1,4 @@
-import type { Machine, Firewall, FirewallRule } from '../providers/cloud';
+import type { Machine, Firewall, FirewallRule } from '../machines/cloud';
 import { joinNames } from '../format';
 import { SSH_PORT } from '../network';
 

@@ -3,8 +3,8 @@ import { accessKeySchema } from './access';
 import { nodeNames } from './names';
 import { PLATFORM_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
 import type { StepSnapshot } from './snapshot';
-import { serverLoginSchema } from '../providers/serverLogin';
-import { PROVIDER_NAMES } from '../providers/providers';
+import { serverLoginSchema } from '../machines/serverLogin';
+import { PROVIDER_NAMES } from '../machines/providers';
 
 /**
  * The journal records what is about to be done, with which ids and in which account. It is written before each effect,

@@ -1,5 +1,5 @@
 import { hasAbility, type AbilityFields } from './abilities';
-import { isPublic, type AtProvider } from '../providers/providers';
+import { isPublic, type AtProvider } from '../machines/providers';
 import type { RebootStatus } from './reboots';
 
 /** The lines of "Ready for production". Failover is first, because it changes the DNS records. The cluster stores these names. */

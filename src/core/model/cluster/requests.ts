@@ -1,9 +1,9 @@
-import type { Account, Region, Size } from '../providers/cloud';
+import type { Account, Region, Size } from '../machines/cloud';
 import type { ClusterSpec } from './cluster';
 import type { MayErase } from './diskLoss';
 import type { ActiveFault } from '../../../../practice/src/protocol';
 import type { Obstacle } from '../obstacles';
-import type { ProviderName } from '../providers/providers';
+import type { ProviderName } from '../machines/providers';
 
 export interface StepProgress {
   /** Present if the step belongs to a plan. */

@@ -1,8 +1,8 @@
-import { formatMoney, type Price } from '../providers/cost';
+import { formatMoney, type Price } from '../machines/cost';
 import type { Journal } from './journal';
 import { joinNames } from '../format';
 import type { ReservedIpSnapshot } from './snapshot';
-import { type AtProvider, billingOf } from '../providers/providers';
+import { type AtProvider, billingOf } from '../machines/providers';
 
 /** The price of a reserved IP while it is not assigned to a machine. */
 export function unassignedPrice(at: AtProvider): Price {

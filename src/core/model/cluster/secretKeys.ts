@@ -1,6 +1,6 @@
 import { ClusterError } from '../errors';
 import type { Journal } from './journal';
-import { type ProviderName, isPublic, providersWithToken } from '../providers/providers';
+import { type ProviderName, isPublic, providersWithToken } from '../machines/providers';
 
 /** Names of all entries in SecretStorage. Only this file builds them. */
 export const tokenSecret = (provider: ProviderName): string => `${provider}/token`;

@@ -9,7 +9,7 @@ import type { GuideStep } from './guideSteps';
 import type { DatabaseSnapshot } from '../data/database';
 import type { Process } from '../apps/processes';
 import type { ProductionStatus } from './production';
-import type { ProviderName } from '../providers/providers';
+import type { ProviderName } from '../machines/providers';
 import type { AlertStatus } from './alerts';
 
 /** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */

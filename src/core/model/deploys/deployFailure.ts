@@ -43,6 +43,8 @@ export class DeployFailure extends ClusterError {
   readonly line: number | undefined;
   /** The line of deis.jsonc that has a mistake, from 1. */
   readonly fileLine: number | undefined;
+  /** That mistake without the file's name, for a draft that exists only in memory. */
+  readonly fileProblem: string | undefined;
   /** What the platform can't build, found before any build. */
   readonly problems: readonly DockerfileProblem[];
   /** A cluster with Debian 13 could deploy it. */
@@ -72,6 +74,7 @@ export class DeployFailure extends ClusterError {
     this.dockerfile = details.dockerfile;
     this.line = details.line;
     this.fileLine = details.fileLine;
+    this.fileProblem = details.fileProblem;
     this.problems = details.problems ?? [];
     this.needsDebian = details.needsDebian ?? false;
     this.hasNoPort = details.hasNoPort ?? false;

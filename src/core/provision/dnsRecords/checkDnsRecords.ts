@@ -6,7 +6,7 @@ import {
   freeDomain,
   isWithin,
   type DomainRecord,
-} from '../../model/providers/dns';
+} from '../../model/machines/dns';
 import { obstacle, type Obstacle } from '../../model/obstacles';
 
 /** Checks the DNS records of a new cluster. `records`: all of its domain in the account; undefined if there is no such domain. */

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../../model/cluster/cluster';
 import { isCancelled } from '../../model/errors';
-import { vendorWord } from '../../model/providers/providers';
+import { vendorWord } from '../../model/machines/providers';
 import { waitFor } from '../../steps/poll';
 import { unverified, type Run, type Step } from '../../ports/step';
 import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwnersDomain } from './syncRecords';

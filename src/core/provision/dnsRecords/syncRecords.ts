@@ -12,7 +12,7 @@ import {
   type Existing,
   type FoundRecords,
 } from '../ownRecords';
-import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/providers/dns';
+import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/machines/dns';
 import { routerAddresses } from './routerNodes';
 import { partOf } from '../../ports/cloud';
 

@@ -1,4 +1,4 @@
-import type { ImageRef } from '../../../core/model/providers/cloud';
+import type { ImageRef } from '../../../core/model/machines/cloud';
 import { renderCoreosUserData } from './coreos/userData';
 import { renderDebianUserData } from './debian/userData';
 import type { UserDataInput } from './shared/userDataInput';

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { machineWord } from '../../../core/model/providers/providers';
+import { machineWord } from '../../../core/model/machines/providers';
 import { nodeNamed } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/steps/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';

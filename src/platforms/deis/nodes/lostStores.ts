@@ -7,7 +7,7 @@ import { parseStuckGroups } from '../clients/ceph';
 import { withQuorum } from '../clients/etcdMembers';
 import { forgetInCeph } from './ceph';
 import { ceph, hasCeph, listMonitors, listOsds, runInMonitor } from './cephClient';
-import { machineWord } from '../../../core/model/providers/providers';
+import { machineWord } from '../../../core/model/machines/providers';
 
 const START_MS = 10 * 60_000;
 /** An OSD that has a copy reports it within seconds. Data that stays stale this long has no copy. */

@@ -6,7 +6,7 @@ import type { Downloads, Findings } from '../../../core/ports/platformTraits';
 import { baseOf } from '../bases/base';
 import { BUILDER_BASE_IMAGE, platformImages, type NeededImage } from '../model/platformImages';
 import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';
-import { isBilled } from '../../../core/model/providers/providers';
+import { isBilled } from '../../../core/model/machines/providers';
 import { isRelease } from './rules';
 
 /** What the nodes download while a cluster is set up. */

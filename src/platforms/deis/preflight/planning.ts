@@ -7,7 +7,7 @@ import { MIN_DISK_GB } from '../setup/diskSize';
 import { downloads } from './outsideRules';
 import { checkContents, checkSwapFits, checkValues } from './rules';
 import { SWAP_UNIT } from '../model/platformUnits';
-import { isSimulated } from '../../../core/model/providers/providers';
+import { isSimulated } from '../../../core/model/machines/providers';
 
 /** The release of the unit files, whichever release of the images is chosen. */
 const UNITS_RELEASE = '1.13.4';

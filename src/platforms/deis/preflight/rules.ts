@@ -1,7 +1,7 @@
-import type { Image, Size } from '../../../core/model/providers/cloud';
+import type { Image, Size } from '../../../core/model/machines/cloud';
 import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { obstacle, warning, type Obstacle } from '../../../core/model/obstacles';
-import { isPublic, isSimulated, isOnServers } from '../../../core/model/providers/providers';
+import { isPublic, isSimulated, isOnServers } from '../../../core/model/machines/providers';
 import { isSwapSize } from '../../../core/preflight/specRules';
 import { DEBIAN_IMAGE } from '../bases/base';
 import { RESERVED_DISK_GB } from '../setup/diskSize';

@@ -9,7 +9,7 @@ import { deisctlStep } from './deisctlStep';
 import { adminSteps } from '../admin/adminSteps';
 import { invalidInput } from '../../../core/model/errors';
 import type { PlatformVerb } from '../../../core/model/cluster/requests';
-import { machineWord } from '../../../core/model/providers/providers';
+import { machineWord } from '../../../core/model/machines/providers';
 import type { Step } from '../../../core/ports/step';
 import { fleetStep } from './fleetStep';
 import { refuseEarlyStep } from './guideSteps';

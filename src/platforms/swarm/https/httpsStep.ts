@@ -1,5 +1,5 @@
 import { HTTPS_PORT } from '../../../core/model/network';
-import { hasHostFirewall } from '../../../core/model/providers/providers';
+import { hasHostFirewall } from '../../../core/model/machines/providers';
 import { unverified, type Step } from '../../../core/ports/step';
 import { acceptsConnection } from '../../../core/provision/portCheck';
 import { callCluster } from '../client';

@@ -1,8 +1,8 @@
-import type { Image, Size } from '../../../core/model/providers/cloud';
+import type { Image, Size } from '../../../core/model/machines/cloud';
 import type { ClusterSpec } from '../../../core/model/cluster/cluster';
 import { isStaging } from '../../../core/model/apps/https';
 import { obstacle, warning, type Obstacle } from '../../../core/model/obstacles';
-import { isSimulated, hasAccount } from '../../../core/model/providers/providers';
+import { isSimulated, hasAccount } from '../../../core/model/machines/providers';
 import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { plain } from '../../../core/preflight/planDocument';
 import { directoryProblem, isLetsEncrypt } from '../../../protocol/https';

@@ -1,6 +1,6 @@
 import { readMemberStatus } from '../../../core/provision/memberStatus';
 import { OUTDATED_RECORDS, quorumSize } from '../../../core/model/quorum';
-import { DEFAULT_VENDOR } from '../../../core/model/providers/providers';
+import { DEFAULT_VENDOR } from '../../../core/model/machines/providers';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import type { ReservedIpMover, Part } from '../../../core/ports/nodes';
 import type { Run, Step } from '../../../core/ports/step';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { createClock } from '../../../../src/adapters/net/clock';
 import { createDialer } from '../../../../src/adapters/net/dialer';
-import type { MachineActionType } from '../../../../src/core/model/providers/cloud';
+import type { MachineActionType } from '../../../../src/core/model/machines/cloud';
 import { runCommand } from '../../../../src/core/ssh/command';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { swapSizeMbFor } from '../../../../src/platforms/swarm/setup/userData';

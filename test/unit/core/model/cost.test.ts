@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { accruedCost, formatMoney, formatPrice, priceOf } from '../../../../src/core/model/providers/cost';
+import { accruedCost, formatMoney, formatPrice, priceOf } from '../../../../src/core/model/machines/cost';
 
 const AT = { provider: 'digitalocean' } as const;
 

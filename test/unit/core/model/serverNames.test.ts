@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { formatServerList, parseServerList, parseServerName } from '../../../../src/core/model/providers/serverNames';
+import { formatServerList, parseServerList, parseServerName } from '../../../../src/core/model/machines/serverNames';
 
 describe('Typed servers', () => {
   it('a name may have a user and a port, also with IPv6', () => {

@@ -11,7 +11,7 @@ import { createClusterRecord } from '../../../../src/agent/cluster/clusterRecord
 import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../../../../src/agent/access/roster';
 import { AgentError } from '../../../../src/agent/errors';
 import { createOperator } from '../../../../src/core/createOperator';
-import type { SshKey } from '../../../../src/core/model/providers/cloud';
+import type { SshKey } from '../../../../src/core/model/machines/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { newJournal, type Journal } from '../../../../src/core/model/cluster/journal';
 import { privateKeySecret } from '../../../../src/core/model/cluster/secretKeys';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { createOperator } from '../../../../src/core/createOperator';
 import { ClusterError } from '../../../../src/core/model/errors';
-import type { ServerLogin } from '../../../../src/core/model/providers/serverLogin';
+import type { ServerLogin } from '../../../../src/core/model/machines/serverLogin';
 import { partOf } from '../../../../src/core/ports/cloud';
 import type { Platform } from '../../../../src/core/ports/platform';
 import type { Provider } from '../../../../src/core/ports/provider';

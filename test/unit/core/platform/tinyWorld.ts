@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import * as v from 'valibot';
-import type { Machine } from '../../../../src/core/model/providers/cloud';
+import type { Machine } from '../../../../src/core/model/machines/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { quorumSize } from '../../../../src/core/model/quorum';
 import { leavingOf } from '../../../../src/core/nodes/oldMachine';

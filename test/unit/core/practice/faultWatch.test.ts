@@ -5,7 +5,7 @@ import type { FaultApi, Provider } from '../../../../src/core/ports/provider';
 import { FaultWatch } from '../../../../src/core/practice/faultWatch';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
-import type { ProviderName } from '../../../../src/core/model/providers/providers';
+import type { ProviderName } from '../../../../src/core/model/machines/providers';
 
 const HANGS: Fault = { kind: 'node-hangs', dropletId: 3 };
 

@@ -1,4 +1,4 @@
-import type { Account, Image, Region, Size } from '../../../../src/core/model/providers/cloud';
+import type { Account, Image, Region, Size } from '../../../../src/core/model/machines/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import type { CloudApi } from '../../../../src/core/ports/cloud';

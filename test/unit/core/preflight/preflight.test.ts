@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Account } from '../../../../src/core/model/providers/cloud';
+import type { Account } from '../../../../src/core/model/machines/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Obstacle } from '../../../../src/core/model/obstacles';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import type { Firewall } from '../../../../src/core/model/providers/cloud';
+import type { Firewall } from '../../../../src/core/model/machines/cloud';
 import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Fault } from '../../../../practice/src/protocol';
 import { mapValues } from '../../../../src/core/dashboard/sample';
-import type { MachineAction } from '../../../../src/core/model/providers/cloud';
+import type { MachineAction } from '../../../../src/core/model/machines/cloud';
 import { readMoment, type Moment, type Watched } from '../../../../src/core/quorum/moments';
 import { describeChanges } from '../../../../src/core/quorum/recorder';
 import { toScene } from '../../../../src/core/quorum/scene';

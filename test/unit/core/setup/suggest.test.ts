@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Image, Region, Size } from '../../../../src/core/model/providers/cloud';
+import type { Image, Region, Size } from '../../../../src/core/model/machines/cloud';
 import { readChoices, suggest } from '../../../../src/core/setup/suggest';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { deisPlanning } from '../../../../src/platforms/deis/preflight/planning';

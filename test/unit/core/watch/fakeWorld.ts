@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../../src/core/model/errors';
 import { firewallSpec } from '../../../../src/core/provision/firewall';
-import type { Account, Machine, MachineAction, Firewall, Size } from '../../../../src/core/model/providers/cloud';
+import type { Account, Machine, MachineAction, Firewall, Size } from '../../../../src/core/model/machines/cloud';
 import type { FleetMachine, Unit } from '../../../../src/platforms/deis/model/units';
 import type { Log } from '../../../../src/core/ports/host';
 import type { ExecResult, NodeConnection } from '../../../../src/core/ports/nodeConnection';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { FirewallRule } from '../../../../src/core/model/providers/cloud';
+import type { FirewallRule } from '../../../../src/core/model/machines/cloud';
 import { Bench } from './bench';
 
 const bench = new Bench();

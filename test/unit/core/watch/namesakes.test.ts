@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Machine } from '../../../../src/core/model/providers/cloud';
+import type { Machine } from '../../../../src/core/model/machines/cloud';
 import { describeState } from '../../../../src/ui/words';
 import { Bench } from './bench';
 import { machineId } from './fakeWorld';

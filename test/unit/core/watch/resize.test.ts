@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { formatCostSoFar } from '../../../../src/core/model/providers/cost';
+import { formatCostSoFar } from '../../../../src/core/model/machines/cost';
 import { Cache } from '../../../../src/core/watch/cache';
 import { describeCost } from '../../../../src/core/watch/describe';
 import { NOTHING_SEEN } from '../../../../src/core/watch/observation';

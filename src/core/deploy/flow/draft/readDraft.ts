@@ -6,7 +6,7 @@ import { splitCommand, DEFAULT_SETTINGS } from '../../../model/apps/appSettings'
 import { isReadWith } from '../../env/ownRules';
 import { withProblems, type OwnChoice, type OwnValue } from '../../file/ownValues';
 import { refersToStore } from '../../file/references';
-import { appNameOf, withoutLine } from '../../file/appFile';
+import { appNameOf } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
 import type { FileProposal } from '../../file/proposal';
 import { draftFolder, type Choices, type FolderDraft } from '../../guess/plan/draftFolder';
@@ -61,7 +61,7 @@ async function compareText(
       chosenDockerfile,
     });
   } catch (error) {
-    if (isDeployFailure(error) && error.fileLine !== undefined) return withoutLine(error.message);
+    if (isDeployFailure(error) && error.fileProblem !== undefined) return error.fileProblem;
     throw error;
   }
 }

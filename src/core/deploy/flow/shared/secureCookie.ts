@@ -1,7 +1,7 @@
 /** Leads the user to HTTPS if an app's logins need it. */
 import { joinNames } from '../../../model/format';
 import { BROWSER_WILL_ASK } from '../../../model/apps/https';
-import { needsDns } from '../../../model/providers/providers';
+import { needsDns } from '../../../model/machines/providers';
 import type { Deployed } from '../../release/appDeploy';
 import { NO_CERTIFICATE } from '../../release/deployNotes';
 import type { Deployment } from './deployment';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readChoices, suggest } from '../../../../../src/core/setup/suggest';
-import type { Image, Size } from '../../../../../src/core/model/providers/cloud';
+import type { Image, Size } from '../../../../../src/core/model/machines/cloud';
 import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { PlanPreview } from '../../../../../src/core/model/cluster/requests';

@@ -68,6 +68,7 @@ describe('From the Explorer', () => {
     };
     const apps = {
       rulesOf: () => deisApps.rules,
+      appsOf: () => undefined,
       list: (id: string) => Promise.resolve(clusters[id]?.map((app) => ({ id: app, structure: {} }))),
       compareConfig: (id: string, app: string, values: Record<string, string>) =>
         clusters[id]?.includes(app) === true

@@ -71,8 +71,11 @@ describe('The tools for coding agents on a cluster', () => {
   const core = {
     snapshots: () => clusters,
     onDidChange: () => ({ dispose: () => undefined }),
-    ask: async () =>
-      readError === undefined ? { releases, others: [], versions: [1, 2, 3], apps: counts } : Promise.reject(readError),
+    async ask() {
+      if (readError !== undefined) throw readError;
+      const hiding = { values: releases.flatMap(({ values }) => Object.entries(values)), publicNames: [] };
+      return { releases, others: [], hiding, versions: [1, 2, 3], apps: counts };
+    },
     apps: {
       list: async () => [{ id: 'shop' }],
       rulesOf: () => rules,
@@ -131,6 +134,7 @@ describe('The tools for coding agents on a cluster', () => {
       const { markdown, invoke } = await prepare(name, input);
       assert.match(markdown, /Data will be erased[^]*shop\.db/);
       assert.match(await invoke(), /erases the SQLite database/);
+      assert.match(JSON.stringify(calls.at(-1)), /"eraseData":true/);
     }
   });
 

@@ -86,10 +86,9 @@ export function runPlan(
     rollout,
   };
   const questions = { ...programQuestions(operator.databases, display), ...answers };
-  return operator.deploys.run(
-    { isWholeFolder: true, cluster, app, source: { kind: 'docker', folder } },
-    { display, questions },
-  );
+  // The upgrade test calls this with the code of version 0.9.0 too, which has the flag under the name `usesPlan`.
+  const request = { isWholeFolder: true, usesPlan: true, cluster, app, source: { kind: 'docker', folder } } as const;
+  return operator.deploys.run(request, { display, questions });
 }
 
 /** Carries out the plan as it is offered. Gives the app's address. */

@@ -160,7 +160,8 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
           const client = spawn(program, [...words, 'run', 'cat']);
           client.stdin.write('The first half\n');
           await once(client.stdout, 'data');
-          if (victim === 'agent') await cluster.onNode(node.name, 'systemctl', 'kill', '--signal=KILL', 'deis-agent');
+          if (victim === 'agent')
+            await cluster.onNode(node.name, 'sudo', 'systemctl', 'kill', '--signal=KILL', 'deis-agent');
           else client.kill('SIGKILL');
           await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
           client.kill('SIGKILL');

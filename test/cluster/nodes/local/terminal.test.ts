@@ -151,20 +151,20 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     },
     cutInput: {
       title: 'A plain command gets its input, but no end of it if its client is killed or the agent stops',
-      async run() {
+      async run(t) {
         assert.equal(stdoutOf(await deis.start(['run', 'wc -l'], 'one\ntwo\n').ended), '2\n');
         const now = () => `${Date.now() / 1000}`;
         const [program = '', ...words] = deis.command;
         for (const victim of ['ssh', 'agent']) {
           const since = now();
           const client = spawn(program, [...words, 'run', 'cat']);
+          t.after(() => client.kill('SIGKILL'));
           client.stdin.write('The first half\n');
           await once(client.stdout, 'data');
           if (victim === 'agent')
             await cluster.onNode(node.name, 'sudo', 'systemctl', 'kill', '--signal=KILL', 'deis-agent');
           else client.kill('SIGKILL');
           await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
-          client.kill('SIGKILL');
           const exits = ['--filter=event=die', '--filter=label=deis.owner', '--format={{.Actor.Attributes.exitCode}}'];
           // At the end of its input, cat would exit with 0.
           assert.equal(

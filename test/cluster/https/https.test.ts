@@ -16,7 +16,7 @@ import { app, domain, ELSEWHERE, NAME, REFUSED, SHARED, soon, startSite, type Si
 
 const { signal } = context;
 
-async function testSetup({ cluster, directory, issued }: Site): Promise<void> {
+async function testSetup({ cluster, directory, issued, stateOf }: Site): Promise<void> {
   const { apps, plans } = cluster.operator;
   assert.match((await apps.https.readTerms(cluster.id, directory, signal)) ?? '', /^data:text\/plain,/);
   await issued(NAME);
@@ -31,6 +31,11 @@ async function testSetup({ cluster, directory, issued }: Site): Promise<void> {
   await apps.setConfig(cluster.id, 'quick', { API: `http://${NAME}/a`, OTHER: `http://${REFUSED}` }, context);
   assert.deepEqual(await apps.https.findPlainValues(cluster.id, 'quick', signal), { API: `https://${NAME}/a` });
   for (const { name } of named) await apps.destroy(cluster.id, name, context);
+
+  // The setup has turned HTTPS on, but must not do that again. Resume Setup needs all nodes, and a later step powers one off.
+  await apps.https.disable(cluster.id, signal);
+  await cluster.operator.clusters.resume(cluster.id, context);
+  assert.equal((await stateOf(NAME)).state, 'off');
 }
 
 async function testRouters({ cluster, nodes, node, ask, askSecurely, stateOf }: Site): Promise<void> {
@@ -122,8 +127,6 @@ async function testOtherAuthority(t: TestContext, { cluster, pebble, directory, 
   const refusal = { code: 'replacesCertificates', message: /valid certificates? of .*secure\.apps\.test/ };
   await assert.rejects(apps.https.enable(cluster.id, other, signal), refusal);
   await apps.https.disable(cluster.id, signal);
-  // The setup has turned HTTPS on, but must not do that again.
-  await cluster.operator.clusters.resume(cluster.id, context);
   await assert.rejects(apps.https.enable(cluster.id, other, signal), refusal);
   await apps.https.enable(cluster.id, { directory }, signal);
   assert.equal(ordered.length, 0);
@@ -137,8 +140,6 @@ async function testDisable({ cluster, staying, node, ask, askSecurely, stateOf, 
   const { apps } = cluster.operator;
   await issued(NAME);
   await apps.https.disable(cluster.id, signal);
-  // The setup has turned HTTPS on, but must not do that again.
-  await cluster.operator.clusters.resume(cluster.id, context);
   assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
   await assert.rejects(askSecurely(node));
   await apps.destroy(cluster.id, app, context);

@@ -61,7 +61,7 @@ async function checkNodes(check: NodesCheck): Promise<void> {
   );
   const onVote = readOnce(check, firstAnswer);
   const nodes = check.cluster.nodes.filter((node) => canAnswer(check.seen(), node));
-  // The last answer of a machine that was replaced or removed would count as a vote for ever.
+  // The last answer of a machine that was replaced or removed would count as a vote permanently.
   const rest = [
     ...new Set([
       ...check.cluster.nodes.map(({ instanceId }) => instanceId),

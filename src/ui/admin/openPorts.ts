@@ -28,7 +28,7 @@ export const openPorts = clusterCommand(
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
     const { admin, dns } = core;
-    // Nobody is asked to confirm what would be refused, or would change nothing.
+    // The user is not asked to confirm what would be refused, or would change nothing.
     const areOpen =
       call.by === 'user' && (await withProgress(`Checking ${name}`, ({ signal }) => admin.checkPorts(id, signal)));
     if (call.by === 'user' && !areOpen && !(await isConfirmed(cluster))) return;

@@ -208,7 +208,7 @@ function platformFacts(cluster: ClusterSnapshot, seen: SecuritySeen | undefined)
 const isClosedOff = ({ exposure, software }: ClusterSnapshot): boolean =>
   exposure !== undefined && isShielded(exposure, software.publicPorts);
 
-/** Whether the step that registers the administrator is still to come. That is no problem while nobody can reach the platform. */
+/** Whether the step that registers the administrator is still to come. That is no problem while the platform is unreachable from outside. */
 export const awaitsAdministrator = (cluster: ClusterSnapshot, seen: SecuritySeen | undefined): boolean =>
   isClosedOff(cluster) &&
   seen?.admin === undefined &&

@@ -66,7 +66,7 @@ async function readOffer(
   return { files, names, unfit: [...unfit].filter((name) => !names.includes(name)), problem: problems[0], choices };
 }
 
-/** Resolves with the values to store with the release. @throws ClusterError invalidInput if nobody has decided about them */
+/** Resolves with the values to store with the release. @throws ClusterError invalidInput if they are still undecided */
 export async function keepValuesOfImage(
   deploy: Deploy,
   rules: ValueRules,

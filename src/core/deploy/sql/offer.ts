@@ -42,7 +42,7 @@ function findLeftOut(tables: Tables, lacking: readonly string[], undecided: read
   return findDoubts(tables, lacking, new Map(held));
 }
 
-/** Without a user, nobody decides about the files that were open before, or that may have run. */
+/** Only a user decides about the files that were open before, or that may have run. */
 function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): string[] | undefined {
   if (earlier === undefined) return undefined;
   const old = new Set(earlier);

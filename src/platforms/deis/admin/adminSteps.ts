@@ -11,7 +11,7 @@ async function note(run: Run, admin: NonNullable<Journal['admin']>): Promise<voi
 
 /**
  * A user who types the guide's commands may close registration before anyone has registered, which locks everyone out. It is then
- * opened for the administrator, but only while nobody else can reach the controller.
+ * opened for the administrator, but only while the controller is closed to all others.
  */
 const mayReopen = async (run: Run): Promise<boolean> =>
   run.journal.data.spec.stepByStep === true && (await isPlatformShielded(run));

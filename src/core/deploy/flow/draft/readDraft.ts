@@ -105,7 +105,7 @@ function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets
   }));
 }
 
-/** Nobody is asked for a withheld value, and the question for any other says why. */
+/** A withheld value is not asked for, and the question for any other says why. */
 function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
   const isWithheld = (app: string, name: string): boolean => sheets.get(app)?.withheld.has(name) === true;
   return {

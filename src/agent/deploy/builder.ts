@@ -13,7 +13,7 @@ import { outputTo, type Stream } from '../stream';
 import { readBuildHeapMb, readNodeKind } from '../limits/budget';
 import type { KernelLimits } from '../limits/kernelLimits';
 import { BUILD_GROUP } from '../limits/groups';
-import type { Input } from '../../protocol';
+import type { ArchiveInput, ImageInput } from '../../protocol';
 import { asksForLogin, LIMITS } from '../../protocol/rules';
 import { readDisk, readIfPresent, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
@@ -84,7 +84,7 @@ export class Builder {
   async build(
     stream: Stream,
     id: string,
-    { app, logins = [], commit }: Input<'deployArchive'>,
+    { app, logins = [], commit }: ArchiveInput,
     values: AppValues,
     onBase: (digest: string) => void,
   ): Promise<Source> {
@@ -122,7 +122,7 @@ export class Builder {
     }
   }
 
-  async pull(stream: Stream, id: string, input: Input<'deployImage'>): Promise<Source> {
+  async pull(stream: Stream, id: string, input: ImageInput): Promise<Source> {
     const procfile = parseProcfile(input.procfile);
     const image = withTag(input.image);
     await this.#guarded(stream, 'pull', `Pulling ${image}`, async (signal) => {

@@ -1,5 +1,5 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import type { Input } from '../../protocol';
+import type { ArchiveInput } from '../../protocol';
 import { RUN_FOLDER } from '../system/files';
 
 /** In memory, so that no login reaches the disk. */
@@ -8,7 +8,7 @@ const FILE = `${LOGIN_FOLDER}/config.json`;
 
 /** Gives the `docker` command logins for private base images, and the node's proxy, while `build` runs. A node runs one build at a time. */
 export async function withLoginFile(
-  logins: NonNullable<Input<'deployArchive'>['logins']>,
+  logins: NonNullable<ArchiveInput['logins']>,
   proxy: Readonly<Record<string, string>>,
   build: () => Promise<void>,
 ): Promise<void> {

@@ -74,7 +74,7 @@ const rows = await withLogin(dialer, machine, async (connection) => {
   await Promise.all(
     others.map(async (app) => {
       await node.call('createApp', { app });
-      await eventually(() => node.job('deployImage', { app, image, counts: { web: 1 } }));
+      await eventually(() => node.deployImage(app, image));
     }),
   );
   const seconds = [];

@@ -10,12 +10,18 @@ import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, runStream } from '../../../src/platforms/swarm/client';
 import type { Progress } from '../../../src/platforms/swarm/client/oneNode';
+import { deployOnNode } from './deployOnNode';
 import { eventually } from './eventually';
 
 const { signal } = new AbortController();
 
 /** Gets the text of each step, and each line of output. */
 type OnText = (text: string) => void;
+
+const showing = (onText?: OnText) => ({
+  signal,
+  onEvent: (event: Progress) => void ('text' in event && onText?.(event.text)),
+});
 
 /** A swarm of one node, on which all apps are neighbours. The extension makes no such cluster, so this talks to the agent. */
 export class SingleNode {
@@ -40,10 +46,8 @@ export class SingleNode {
   }
 
   job<Name extends StreamName>(name: Name, input: Input<Name>, archive?: Buffer, onText?: OnText) {
-    const onEvent = (event: Progress) => void ('text' in event && onText?.(event.text));
     return runStream(this.connection, name, input, {
-      signal,
-      onEvent,
+      ...showing(onText),
       ...(archive && { archive: Readable.from([archive]) }),
     });
   }
@@ -54,8 +58,12 @@ export class SingleNode {
     for (const [name, content] of Object.entries(files)) tar.entry({ name }, content);
     tar.finalize();
     if ((await this.#find(app)) === undefined) await callAgent(this.connection, 'createApp', { app });
-    await this.job('deployArchive', { app }, await buffer(tar), onText);
+    await deployOnNode(this.connection, { app }, await buffer(tar), showing(onText));
     if ((await this.#find(app))?.scale['web'] !== 1) await this.job('scale', { app, counts: { web: 1 } });
+  }
+
+  deployImage(app: string, image: string): Promise<void> {
+    return deployOnNode(this.connection, { app, counts: { web: 1 } }, image, showing());
   }
 
   /** What the tree shows of the app, by kind. */

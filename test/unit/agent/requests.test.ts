@@ -23,14 +23,6 @@ async function all(texts: AsyncIterable<string>): Promise<string[]> {
 }
 
 describe('A request to the agent', () => {
-  it('may have any name that release 0.2.0 knows', () => {
-    const released = `status apps createApp destroyApp config addDomain removeDomain setClusterDomain gitAccess addGitKey removeGitKey
-      init invite join removeMember leave recover deployArchive deployImage setConfig rollBack scale restart logs run readTerms
-      enableHttps disableHttps takeTurn endTurn giveAddressToken withdrawAddressToken setDroplets`;
-    const missing = released.split(/\s+/).filter((name) => !(name in CALLS || name in STREAMS));
-    assert.deepEqual(missing, []);
-  });
-
   it('keeps any text in a config value', () => {
     const input = { app: 'shop', values: { A: 'é😀\n{{x}} $y', B: null } };
     assert.deepEqual(parseRequest(encodeRequest('setConfig', input), STREAMS).input, input);

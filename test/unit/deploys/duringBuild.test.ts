@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { deploy } from '../../../src/agent/apps/deploys/deploy';
+import { deployPush } from '../../../src/agent/apps/deploys/deploy';
 import { prepare, releasePrepared } from '../../../src/agent/apps/deploys/jointDeploy';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { messageOf } from '../../../src/agent/errors';
@@ -14,9 +14,15 @@ import { Computer, CONTEXT, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 const input = { app: 'shop', image: 'slow', changes: { values: {}, replaces: {}, settings: {} } };
+const push = {
+  commit: 'a'.repeat(40),
+  mayBegin: () => true,
+  findChanges: () => undefined,
+  beforeRelease: async () => {},
+};
 
 const DEPLOYS = {
-  'in one step': (agent: Agent) => deploy(agent, UNREAD_STREAM, input),
+  'in one step': (agent: Agent) => deployPush(agent, UNREAD_STREAM, input, push),
   async 'that pauses before its release'(agent: Agent) {
     const { id } = await prepare(agent, UNREAD_STREAM, input);
     await sleep(20 * SECOND);

@@ -6,7 +6,7 @@ import { joinPublicFiles } from '../../../core/deploy/source/publicValues';
 import { mayReachBuild } from '../../../core/model/apps/buildValues';
 import { joinNames } from '../../../core/model/format';
 import type { PlannedApp } from '../../../core/model/deploys/keptPlan';
-import type { Input } from '../../../protocol';
+import type { ArchiveInput, ImageInput } from '../../../protocol';
 import { settingsOf } from '../../cluster/appRecord';
 import type { Build, ReleaseData } from '../../cluster/releaseRecord';
 import { stagedName, type Source } from '../../deploy/builder';
@@ -26,7 +26,7 @@ import { describeBuild, listFileSecrets, withCommands } from '../releases/releas
 import { untilRolledBack } from '../changes/stopBuild';
 import { AgentError } from '../../errors';
 
-export type BuildInput = Input<'deployArchive'> | Input<'deployImage'>;
+type BuildInput = ArchiveInput | ImageInput;
 
 /** What a plan or a deis.jsonc says about the app. */
 interface Declared {

@@ -1,11 +1,11 @@
-/** A deploy of one app: its build and its release under one lock. */
-import type { Input, Result } from '../../../protocol';
+/** A push builds and releases one app under one lock. */
+import type { ArchiveInput } from '../../../protocol';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { announceJob, jobsOf, warnOfLostJobs } from '../../jobs/definitions/describeJobs';
 import type { Stream } from '../../stream';
 import type { Agent } from '../agent';
-import { buildRelease, type BuildInput } from './buildRelease';
+import { buildRelease } from './buildRelease';
 import { changeApp, type Change } from '../changes/change';
 import { warnOfUploads, warnOfVolumes } from '../containers/folderMount';
 import { readPlannedApp } from '../releases/keptPlans';
@@ -25,7 +25,7 @@ interface Push {
   readonly beforeRelease: () => Promise<void>;
 }
 
-interface Deployed extends Pick<Input<'deployArchive'>, 'source' | 'counts' | 'uploads'> {
+interface Deployed extends Pick<ArchiveInput, 'source' | 'counts' | 'uploads'> {
   readonly commit?: string | undefined;
   /** The summary of the values that change with the image. */
   readonly values?: string | undefined;
@@ -58,26 +58,25 @@ export function announceJobs(stream: Stream, app: AppRecord): void {
   for (const job of jobsOf(app)) stream.send({ event: 'output', text: announceJob(job, Date.now()) });
 }
 
-export async function deploy(
+export async function deployPush(
   agent: Agent,
   stream: Stream,
-  input: BuildInput,
-  push?: Push,
-): Promise<Result<'deployArchive'>> {
+  input: ArchiveInput,
+  push: Push,
+): Promise<{ version: number }> {
   let app: AppRecord | undefined;
   const released = await changeApp(agent, stream, { ...input, what: 'deploy', isBuilding: true }, async (change) => {
-    if (push?.mayBegin(change.old) === false) return undefined;
+    if (!push.mayBegin(change.old)) return undefined;
     const planned = await readPlannedApp(input.app);
-    const changes = await push?.findChanges(change);
+    const changes = await push.findChanges(change);
     const changed = changes === undefined ? change : asIfChanged(change, changes);
     const built = await buildRelease(agent, stream, input, changed, { planned, record: changes?.record });
-    await push?.beforeRelease();
+    await push.beforeRelease();
     await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
     const { data } = built;
-    const source = input.source ?? ('image' in input ? input.image : undefined);
     const old = { ...changed.old, base: built.base };
     const values = changes && withValues(change.data, changes.values)?.summary;
-    app = withDeploy(stream, { ...change, old }, data, { ...input, source, values, commit: push?.commit });
+    app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: push.commit });
     return { app, data, tables: input.tables };
   });
   if (app !== undefined) announceJobs(stream, app);

@@ -70,7 +70,7 @@ async function hashSharedSchema(folders: FolderReader, root: string, place: stri
   return member && (await hashSchema(await openProject(readerOfWorkspace(folders, member), folder), member.loadedCode));
 }
 
-/** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
+/** Makes a folder ready for its upload: in the editor, and on a node after a git push. */
 export async function packFolder(
   folders: FolderReader,
   { folder, dockerfile, place = '', git }: Folder,

@@ -1,12 +1,12 @@
 /** What an app's code can reach. Every target is a node of the rig, or a stand-in that the test starts on one. */
 import assert from 'node:assert/strict';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { pack } from 'tar-stream';
 import { PORTS } from '../../../../src/protocol';
 import type { Container } from '../../../../src/providers/local/containers';
 import { onOutput, runStream, type StreamOptions } from '../../../../src/platforms/swarm/client';
+import { deployOnNode } from '../../rig/deployOnNode';
 import { context } from '../../rig/window';
 import type { AppsCluster } from '../cluster';
 
@@ -71,10 +71,7 @@ export async function testIsolation(cluster: AppsCluster, t: TestContext): Promi
     await work({ signal: context.signal, onEvent: onOutput((line) => lines.push(line)) });
     return lines.join('\n');
   }
-  const upload = (tar: Buffer) =>
-    outputOf((options) =>
-      runStream(connection, 'deployArchive', { app }, { ...options, archive: Readable.from([tar]) }),
-    );
+  const upload = (tar: Buffer) => outputOf((options) => deployOnNode(connection, { app }, tar, options));
   const build = async (steps: string) => upload(await archive(steps));
   await apps.create(id, app, context);
 

@@ -53,13 +53,14 @@ describe('The client of the agent', () => {
 
   it('sends the archive after the request, and reads events that arrive in pieces', async () => {
     const output = { event: 'output', text: 'Step 1' };
-    const text = [{ event: 'alive' }, output, { event: 'done', result: { version: 2 } }].map(line).join('');
+    const text = [{ event: 'alive' }, output, { event: 'done', result: { id: 'a1' } }].map(line).join('');
+    const changes = { values: {}, replaces: {}, settings: {} };
     const archive = Buffer.from([0, 255, 10, 128]);
     const events: Progress[] = [];
     let input: Buffer = Buffer.alloc(0);
     const node = printing(text.match(/[^]{1,7}/g) ?? [], (bytes) => (input = bytes));
     const options = { signal, archive: Readable.from([archive]), onEvent: (event: Progress) => events.push(event) };
-    assert.deepEqual(await runStream(node, 'deployArchive', { app: 'shop' }, options), { version: 2 });
+    assert.deepEqual(await runStream(node, 'prepareArchive', { app: 'shop', changes }, options), { id: 'a1' });
     assert.deepEqual(events, [output]);
     assert.deepEqual(input.subarray(input.indexOf('\n') + 1), archive);
   });

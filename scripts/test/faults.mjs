@@ -5,6 +5,7 @@
  *   --short       a few of each kind, in about half a minute
  *   --only TEXT   only what has this text in its name, such as "destroy" or "POST /v2/droplets / 500"; repeatable
  *   --only cluster   instead: breaks a Swarm cluster of real nodes for 30 minutes, or twice with --short; needs root
+ *   --only redis     instead: breaks only the Redis of such a cluster for 10 minutes, or three times with --short
  *   --only drills    instead: the suites outages, nodes and data
  *   --seed N      other random moments (default 1)
  *   --lanes N     how many run at once (default: one more than there are cores)
@@ -30,9 +31,9 @@ export async function runFaults({
 } = {}) {
   const { buildExtension, buildModule } = await import('../build/build.mjs');
   if (!isBuilt) await buildExtension();
-  if (only.includes('cluster')) {
+  if (only.includes('cluster') || only.includes('redis')) {
     const { runClusterFaults } = await import('../../test/faults/cluster/run.mjs');
-    return await runClusterFaults({ short, seed });
+    return await runClusterFaults({ short, seed, only });
   }
   await buildModule('test/faults/malformed.ts', 'dist/test/faults/malformed.mjs');
   const { run } = await import(pathToFileURL(path.join(ROOT, 'test', 'faults', 'run.mjs')).href);
@@ -54,7 +55,7 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   });
   const seed = readNumber('seed', values.seed);
   const lanes = readNumber('lanes', values.lanes);
-  const alone = values.only?.find((word) => word === 'cluster' || word === 'drills');
+  const alone = values.only?.find((word) => ['cluster', 'redis', 'drills'].includes(word));
   if (alone !== undefined && (values.only.length > 1 || values.table !== undefined)) {
     console.error(`"--only ${alone}" runs alone, and prints its figures. Leave out --table and any other --only.`);
     process.exit(2);

@@ -11,7 +11,6 @@ import { context, type OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
 export const QUEUE = 'queue';
-const PAUSE_MS = 1_000;
 const MAX_ROUNDS = 5_000;
 /**
  * How long before and after the nodes were lost a job may have been accepted and still be lost. A primary that is cut off stops after
@@ -33,8 +32,8 @@ export async function deployQueue(cluster: OpenCluster): Promise<void> {
 
 export type QueueObserver = Awaited<ReturnType<typeof observeQueue>>;
 
-/** The app must be running. */
-export async function observeQueue(cluster: OpenCluster) {
+/** The app must be running. Each router gets a job every `pauseMs`. */
+export async function observeQueue(cluster: OpenCluster, pauseMs = 1_000) {
   const addresses = (await nodesOf(cluster.id)).map(({ address }) => address);
   let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
   /** The lost jobs that a check has accepted. They are no longer in `jobs`. */
@@ -48,7 +47,7 @@ export async function observeQueue(cluster: OpenCluster) {
         const note = () => jobs.push({ number, sentAt, at: Date.now(), address });
         request(address, `/add/${number}`).then(note, () => undefined);
       }
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
   })();
 
@@ -70,10 +69,15 @@ export async function observeQueue(cluster: OpenCluster) {
   }
 
   /** Counts over the whole run. The workers get some time for the last jobs. */
-  async function countLost(): Promise<{ lost: number; excused: number; of: number }> {
+  async function findLost(): Promise<{ lost: typeof jobs; of: number }> {
     const expected = [...jobs];
     await eventually(async () => assert.deepEqual(await findAbsent(expected), []), 30_000).catch(() => undefined);
-    return { lost: (await findAbsent(expected)).length, excused: excusedCount, of: expected.length + excusedCount };
+    return { lost: await findAbsent(expected), of: expected.length };
+  }
+
+  async function countLost(): Promise<{ lost: number; excused: number; of: number }> {
+    const { lost, of } = await findLost();
+    return { lost: lost.length, excused: excusedCount, of: of + excusedCount };
   }
 
   /** Only jobs from around the given outage may be lost. */
@@ -123,5 +127,5 @@ export async function observeQueue(cluster: OpenCluster) {
     },
     stop: () => void (isStopped = true),
   } satisfies Observer;
-  return { ...observer, ask, check, countLost, waitForJob };
+  return { ...observer, ask, check, countLost, findLost, waitForJob };
 }

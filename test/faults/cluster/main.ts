@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../src/core/model/errors';
 import type { Container } from '../../../src/providers/local/containers';
+import { QUEUE } from '../../cluster/observers/queue';
 import {
   deletingData,
   setUpDatabaseServer,
@@ -13,11 +14,13 @@ import { eventually } from '../../cluster/rig/eventually';
 import { startJobWitness } from '../../cluster/rig/jobWitness';
 import { readJournals } from '../../cluster/rig/journals';
 import { docker, nodesOf } from '../../cluster/rig/nodes';
+import { waitForRedis } from '../../cluster/rig/redis';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { startWriters, type Writers } from '../../cluster/rig/writers';
 import { onMessage } from '../../onMessage';
 import { createRandom, seedOf } from '../random.mjs';
 import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
+import { disturbFailover, FAILOVER_FAULTS } from './failovers';
 import { checkHealth } from './health';
 import { APPS, Ledger, pathOf } from './ledger';
 import { type Failure, Load } from './load';
@@ -42,9 +45,6 @@ const FIRST_ROUNDS: readonly (readonly Kind[])[] = [
   ['kill', 'full disk'],
   ['split', 'reboot'],
 ];
-
-/** Every fourth round is planned work, beginning with the third. */
-const isUpdateRound = (round: number): boolean => round % 4 === FIRST_ROUNDS.length;
 
 /** `cause` resolves when the trouble is over. Redis may lose writes only around the time that it gives. */
 interface Round {
@@ -82,6 +82,29 @@ const planUpdate = (node: Container): Round => ({
     return undefined;
   },
 });
+
+const planFailover = (kind: (typeof FAILOVER_FAULTS)[number]): Round => ({
+  name: `${kind} of the primary of Redis`,
+  kinds: [kind],
+  async cause() {
+    const { primary: name } = await waitForRedis(cluster, QUEUE);
+    const since = Date.now();
+    await disturbFailover(kind, {
+      nodes,
+      primary: nodes.find((node) => node.name === name) ?? assert.fail(),
+      random: faultNumbers,
+      onSplit: (apart) => apart.forEach(({ address }) => load.broken.add(address)),
+    });
+    return { since, completeAt: Date.now() };
+  },
+});
+
+/** Of four rounds, the third is planned work, and the fourth aims at a failover of Redis. */
+function planRound(round: number, chosen: readonly Fault[]): Round {
+  if (round % 4 === 2) return planUpdate(chosen[0]?.node ?? leader);
+  if (round % 4 === 3) return planFailover(FAILOVER_FAULTS[Math.floor(round / 4) % 2] ?? assert.fail());
+  return planFaults(chosen);
+}
 
 const describe = (node: Container): string =>
   `${node.name}${node === leader ? ' (leader)' : ''}${node.name === primary ? ' (primary)' : ''}`;
@@ -198,7 +221,7 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     leader,
     nodes.find(({ name }) => name === primary),
   );
-  const round = isUpdateRound(rounds.length) ? planUpdate(chosen[0]?.node ?? leader) : planFaults(chosen);
+  const round = planRound(rounds.length, chosen);
   say(round.name);
   const failedBefore = load.counts.failed;
   const start = Date.now();

@@ -10,6 +10,7 @@ import { startMeasuring, type Cost } from './cost';
 import { notesOf } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
+import type { Pair } from './ratio';
 import { visit } from './visitors';
 
 const LIMIT_SECONDS = 600;
@@ -74,16 +75,27 @@ async function measureOnNew(
   }
 }
 
-export async function takeFirstDeploys(count: number): Promise<{ plain: FirstDeploys; ours: FirstDeploys }[]> {
+interface Contest {
+  readonly ours?: () => Promise<Contender>;
+  readonly rival?: () => Promise<Contender>;
+  readonly writesItsOwn?: boolean;
+}
+
+/** The rival builds the Dockerfile that the product has written, unless it writes its own. */
+export async function takeFirstDeploys(
+  count: number,
+  { ours = createWithProduct, rival = createWithPlainCommands, writesItsOwn = false }: Contest = {},
+): Promise<Pair<FirstDeploys>[]> {
   const restoreStandIn = await publishReplica('node:24-trixie-slim');
   const closeRegistries = await openRegistries();
   try {
     const runs = [];
     for (let run = 1; run <= count; run++) {
       const { folder } = folderOf(PROJECT);
-      // The plain commands build the Dockerfile that the product has written.
-      const ours = await measureOnNew(`run ${run}, product`, createWithProduct, folder);
-      runs.push({ ours, plain: await measureOnNew(`run ${run}, plain commands`, createWithPlainCommands, folder) });
+      runs.push({
+        ours: await measureOnNew(`run ${run}, product`, ours, folder),
+        plain: await measureOnNew(`run ${run}, rival`, rival, writesItsOwn ? folderOf(PROJECT).folder : folder),
+      });
     }
     return runs;
   } finally {

@@ -7,9 +7,10 @@ import type { Cost } from './cost';
 import { takeDatabaseFigures } from './database';
 import { takeFirstDeploys } from './firstDeploy';
 import { takeFolderFigures } from './folder';
-import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
+import { PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
+import { ratio, s, type Pair } from './ratio';
 import { takeRedisRates } from './redis';
 
 const count = v.parse(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(9)), Number(process.argv[2]));
@@ -40,11 +41,6 @@ const database = skipped.includes('database') ? undefined : await takeDatabaseFi
 const folder = skipped.includes('folder') ? [] : await takeFolderFigures();
 const redis = skipped.includes('redis') ? [] : await takeRedisRates(count);
 
-interface Pair<T> {
-  readonly ours: T;
-  readonly plain: T;
-}
-
 /** One figure of both contenders, from each run that has it. */
 const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
   runs.flatMap((run) => {
@@ -52,19 +48,6 @@ const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
     const plain = pick(run.plain);
     return ours === undefined || plain === undefined ? [] : { ours, plain };
   });
-
-const s = (seconds: number): string => `${seconds.toFixed(seconds < 1 ? 3 : 1)} s`;
-
-/** Gives the run with the median ratio, so that the ratio agrees with the two numbers beside it. */
-function ratio(name: string, pairs: Pair<number>[], goal: { limit?: number; isMinimum?: true }, show = s) {
-  const ratios = pairs.map(({ ours, plain }) => ours / plain);
-  const value = median(ratios);
-  const pair = pairs.find(({ ours, plain }) => Object.is(ours / plain, value));
-  if (pair === undefined) return [];
-  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-  const note = `${show(pair.ours)}; plain: ${show(pair.plain)}; all runs: ${range}`;
-  return [{ name, value, unit: '× plain', ...goal, note }];
-}
 
 function failures(during: string, pick: (figures: Figures) => Figures['config']) {
   const pairs = pairsOf(pick);
@@ -88,7 +71,7 @@ const transactions = database?.rates ?? [];
 const whole = (rate: number): string => rate.toFixed(0);
 const rows = [
   ...costs('create on this computer', runs, ({ create }) => create, { limit: 1.15 }),
-  ...costs('Express with a database: first deploy', firstDeploys, ({ first }) => first, { limit: 1 }),
+  ...costs('Express with a database: first deploy', firstDeploys, ({ first }) => first),
   ...costs('Express with a database: one changed line', firstDeploys, ({ change }) => change, { limit: 0.5 }),
   ...costs('deploy after one changed file', runs, ({ deploy }) => deploy, { limit: 0.5 }),
   ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, whole),

@@ -72,6 +72,7 @@ async function formSwarm(report: (step: string) => void): Promise<void> {
 
 /** One server without standbys. The rig's mirror answers only an install that names the old time zones, as the product's does. */
 const INSTALL_DATABASE = `apt-get install -y --no-install-recommends postgresql-17 ${OLD_TIME_ZONES} &&
+{ [ -d /etc/postgresql/17/main ] || pg_createcluster 17 main; } &&
 pg_conftool 17 main set listen_addresses '*' && echo 'host all all all trust' >> /etc/postgresql/17/main/pg_hba.conf &&
 systemctl restart postgresql@17-main && runuser -u postgres -- psql --command="$1"`;
 

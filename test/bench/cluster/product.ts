@@ -9,8 +9,9 @@ import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig
 import { APP, type Contender } from './contender';
 import { withSteps } from './steps';
 
-export async function createWithProduct(): Promise<Contender> {
-  const operator = await openOperator('bench');
+/** `dist`: the bundles of an earlier release. */
+export async function createWithProduct(dist?: string): Promise<Contender> {
+  const operator = await openOperator(dist === undefined ? 'bench' : 'bench-earlier', undefined, dist);
   const { id, nodes } = await withSteps('create', (report) =>
     operator.clusters.create(swarmSpec('bench'), { ...context, report }),
   );

@@ -1,10 +1,12 @@
 /** The record of an app. */
 import * as v from 'valibot';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/apps/appSettings';
+import { pausesWork } from '../../core/model/apps/modes';
 import { ignoreMissing, removeFromDocker } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
 import { Settings } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
+import { ModesRecord } from './modesRecord';
 import { createRecord, parseRecord, readConfig, update } from './recordStore';
 import { ChecksRecord } from '../../protocol/checks';
 import { FolderRecord } from '../../protocol/folders';
@@ -53,6 +55,8 @@ export const AppRecord = v.looseObject({
   stopped: v.optional(v.array(v.string())),
   restarts: v.record(v.string(), v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
+  /** They may change while another node has the lock. */
+  modes: v.optional(ModesRecord),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),
   /** The health check connects as the routers do. It changes together with `checkHost`. */
@@ -122,6 +126,10 @@ export type AppRecord = v.InferOutput<typeof AppRecord>;
 
 export const settingsOf = (app: Pick<AppRecord, 'settings'>): AppSettings => ({ ...DEFAULT_SETTINGS, ...app.settings });
 
+/** Whether the app's scheduled jobs and workers are paused: after a restore, by the user, or for maintenance. */
+export const isWorkPaused = ({ pause, modes }: Pick<AppRecord, 'pause' | 'modes'>): boolean =>
+  pause !== undefined || pausesWork(modes);
+
 /** An empty list of paths is not stored, because an older agent would report it in its `routedSettings`. */
 export function withSettings(app: AppRecord, changes: v.InferOutput<typeof Settings>): AppRecord {
   const settings = { ...app.settings, ...changes };
@@ -147,7 +155,7 @@ const explainMissing =
 
 export const createAppRecord = (
   name: string,
-  marks: Pick<AppRecord, 'restore' | 'pause' | 'settings'> = {},
+  marks: Pick<AppRecord, 'restore' | 'pause' | 'settings' | 'modes'> = {},
 ): Promise<boolean> =>
   createRecord(appName(name), {
     kind: 'app',

@@ -1,3 +1,4 @@
+import { runningScale } from '../../core/model/apps/modes';
 import type { AppRecord } from '../cluster/appRecord';
 import type { Reported } from '../cluster/peers';
 import type { App, Incident } from '../../protocol';
@@ -10,9 +11,9 @@ export const incidentsOfRelease = ({ name, releases: [release] }: AppRecord, { i
     .sort((a, b) => b.at - a.at);
 
 export function describeHealth(record: AppRecord, reported: Reported): Pick<App, 'incidents' | 'isFailing'> {
-  const { name, scale } = record;
+  const { name, scale, modes } = record;
   const incidents = incidentsOfRelease(record, reported);
-  const isFailing = Object.entries(scale).some(([type, count]) => {
+  const isFailing = Object.entries(runningScale(scale, modes)).some(([type, count]) => {
     const own = reported.containers.filter((each) => each.app === name && each.type === type);
     if (count === 0 || own.some(({ state, health }) => state === 'up' && health !== 'failing')) return false;
     return own.some(({ health }) => health === 'failing') || recentEnds(incidents, name, type, Date.now()).length > 0;

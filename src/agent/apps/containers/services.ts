@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { runningScale } from '../../../core/model/apps/modes';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../../docker/api';
@@ -85,6 +86,7 @@ export function serviceTargets({
   restarts,
   folder,
   pause,
+  modes,
   settings,
   checkHost,
   checkConnects,
@@ -95,7 +97,7 @@ export function serviceTargets({
 }: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
-  return Object.entries(scale)
+  return Object.entries(runningScale(scale, modes))
     .filter(([, count]) => count > 0)
     .map(([type, count]) => ({
       // No app has an underscore in its name.

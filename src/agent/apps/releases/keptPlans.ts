@@ -25,6 +25,9 @@ export const otherAppsOf = (state: Pick<State, 'apps'>, app: string): string[] =
     (other) => other !== app && state.apps.some(({ name }) => name === other),
   );
 
+/** The apps that a password and maintenance cover, with `app` as the first. */
+export const appsOfSite = (state: Pick<State, 'apps'>, app: string): string[] => [app, ...otherAppsOf(state, app)];
+
 export const hasSqlFiles = ({ tableHashes = {} }: AppRecord): boolean => Object.keys(tableHashes).some(isSqlName);
 
 export async function readPlan(_agent: Agent, app: string): Promise<Result<'readPlan'>> {

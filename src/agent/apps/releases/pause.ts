@@ -7,9 +7,6 @@ export const hasPausedApp = ({ apps }: State): boolean => apps.some(({ pause }) 
 /** The old cluster renews the certificates of these names. */
 export const pausedHosts = ({ apps }: State): string[] => apps.flatMap(({ pause }) => pause?.hosts ?? []);
 
-export const withoutWorkers = (scale: AppRecord['scale']): AppRecord['scale'] =>
-  Object.fromEntries(Object.entries(scale).map(([type, count]) => [type, type === 'web' ? count : 0]));
-
 /** A type that the user has scaled during the pause keeps that number. */
 export function scaleWithoutPause({ scale, pause }: AppRecord): AppRecord['scale'] {
   const before = new Map(Object.entries(pause?.scale ?? {}).filter(([type]) => type !== 'web'));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { formatUtc } from '../../../core/model/apps/jobs';
-import type { AppRecord } from '../../cluster/appRecord';
+import { isWorkPaused, type AppRecord } from '../../cluster/appRecord';
 import type { State } from '../../cluster/state';
 import type { JobDefinition, JobStatus } from '../../../protocol/jobs';
 import { nextDue } from './schedule';
@@ -8,10 +8,10 @@ import { nextDue } from './schedule';
 /** `id` is the name of the job's record. It stays the same across releases for as long as the command does. */
 export type AppJob = JobDefinition & { readonly id: string; readonly app: string };
 
-export const jobsOf = ({ name: app, releases: [release], pause }: AppRecord): AppJob[] =>
+export const jobsOf = ({ name: app, releases: [release], pause, modes }: AppRecord): AppJob[] =>
   (release?.cron ?? []).map((job) => ({
     ...job,
-    ...(pause && { schedules: [] }),
+    ...(isWorkPaused({ pause, modes }) && { schedules: [] }),
     app,
     id: `deis.cron.${createHash('sha256').update(`${app} ${job.command}`).digest('hex').slice(0, 40)}`,
   }));

@@ -1,6 +1,7 @@
 /** The last part of an app's restore, once its rows are back: its configuration, and then its image. */
 import { Readable } from 'node:stream';
 import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/release/deployNotes';
+import { withoutWorkers } from '../../../core/model/apps/modes';
 import { furtherNameOf } from '../../../core/model/data/databaseNames';
 import { formatSize } from '../../../core/model/format';
 import { describeLackingSql } from '../../../core/model/data/restore';
@@ -9,7 +10,6 @@ import type { Agent, Handlers } from '../../apps/agent';
 import { changeApp, type Change, type Wanted } from '../../apps/changes/change';
 import { withValues } from '../../apps/values/databaseValues';
 import { checkRoom, waitForCopies } from '../../apps/deploys/distribute';
-import { withoutWorkers } from '../../apps/releases/pause';
 import { withRelease } from '../../apps/releases/releases';
 import { waitForVisit } from '../../apps/visit';
 import { linkOf, withLink } from '../../cluster/databaseLinks';

@@ -1,0 +1,20 @@
+/** The modes in an app's record and in its backup. Routers write these values into their files, so each is checked. */
+import * as v from 'valibot';
+import { pageProblem } from '../../core/model/apps/modes';
+import { OpenPaths } from '../../protocol/apps/modes';
+import { validatedText } from '../../protocol/schemas';
+
+const Secret = v.pipe(v.string(), v.regex(/^[\dA-F]{32,64}$/));
+
+export const ModesRecord = v.looseObject({
+  /** `hash` is the password's SHA-256. It is also the cookie of a visitor who has entered the password, so it is secret. */
+  password: v.optional(v.looseObject({ hash: Secret, open: OpenPaths })),
+  areJobsOff: v.optional(v.boolean()),
+  /** `key` is in the owner's link and cookie. */
+  maintenance: v.optional(
+    v.looseObject({ since: v.number(), key: Secret, page: v.optional(validatedText(pageProblem)) }),
+  ),
+  /** It grows with each change of the password or of maintenance, so that a node can tell that it has missed one. */
+  gateChangedAt: v.optional(v.number()),
+});
+export type ModesRecord = v.InferOutput<typeof ModesRecord>;

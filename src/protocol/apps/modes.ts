@@ -1,0 +1,44 @@
+/** The part of the protocol for an app's password, paused work and maintenance. `core/model/apps/modes.ts` describes the fields. */
+import * as v from 'valibot';
+import { openPathsProblem, pageProblem } from '../../core/model/apps/modes';
+import type { Streams } from '../declaration';
+import { AppName, validatedText } from '../schemas';
+
+export const OpenPaths = v.pipe(
+  v.array(v.string()),
+  v.check(
+    (paths) => openPathsProblem(paths) === undefined,
+    ({ input }) => openPathsProblem(input) ?? '',
+  ),
+);
+
+export const Modes = v.object({
+  password: v.optional(v.object({ open: v.array(v.string()) })),
+  areJobsOff: v.optional(v.boolean()),
+  maintenance: v.optional(v.object({ since: v.number() })),
+});
+
+export const MODES_NEED = { version: 10, feature: 'A password, paused work or maintenance' } as const;
+
+export const MODE_STREAMS = {
+  /** It ends when the reachable routers have the change, and the paused workers have stopped. It does not wait for a deploy. */
+  setModes: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    needs: [MODES_NEED],
+    input: v.object({
+      app: AppName,
+      password: v.optional(v.picklist(['on', 'new', 'off'])),
+      openPaths: v.optional(OpenPaths),
+      areJobsOff: v.optional(v.boolean()),
+      isClosed: v.optional(v.boolean()),
+      page: v.optional(validatedText(pageProblem)),
+    }),
+    result: v.object({
+      apps: v.array(v.string()),
+      password: v.optional(v.string()),
+      links: v.array(v.string()),
+      warnings: v.array(v.string()),
+    }),
+  },
+} as const satisfies Streams;

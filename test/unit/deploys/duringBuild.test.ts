@@ -15,7 +15,6 @@ import { MemoryCluster } from './memoryCluster';
 
 const input = { app: 'shop', image: 'slow', changes: { values: {}, replaces: {}, settings: {} } };
 const push = {
-  commit: 'a'.repeat(40),
   mayBegin: () => true,
   findChanges: () => undefined,
   beforeRelease: async () => {},

@@ -16,7 +16,6 @@ import { asIfChanged } from '../changes/appChanges';
 import { withValues } from '../values/databaseValues';
 
 interface Push {
-  readonly commit: string;
   /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */
   readonly mayBegin: (app: AppRecord) => boolean;
   /** What goes live together with the code. It may refuse the push before its build. */
@@ -76,7 +75,7 @@ export async function deployPush(
     const { data } = built;
     const old = { ...changed.old, base: built.base };
     const values = changes && withValues(change.data, changes.values)?.summary;
-    app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: push.commit });
+    app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: input.commit?.id });
     return { app, data, tables: input.tables };
   });
   if (app !== undefined) announceJobs(stream, app);

@@ -127,7 +127,7 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
     const remote = remoteAt({ address: first.publicAddress ?? '' }, 'site');
     assert.match(
       await repository.git('push', remote, 'main'),
-      /A push needs a newer agent[^]*Repair Cluster[^]*exit 1$/,
+      /A push needs a newer agent[^]*Repair Cluster[^]*exit 128$/,
     );
     await waitForOldLeader();
     await assertServes('one hello');

@@ -52,6 +52,12 @@ const findNodesToInstall = (run: Run): Promise<string[]> =>
     return isWhole && !(await isOutdated(status));
   });
 
+/** The router of a node without an agent keeps its old routes, so it would fail requests after the deploy that another node waits for. */
+async function silentFirst(run: Run, names: readonly string[]): Promise<string[]> {
+  const silent = await nodesLacking(run, (node) => readStatus(node, run.signal).then(() => true));
+  return names.toSorted((a, b) => Number(silent.includes(b)) - Number(silent.includes(a)));
+}
+
 /** The agents need a moment to learn each other's new version. Until then, they would refuse the command that the user repeats. */
 async function waitUntilKnown(run: Run, names: readonly string[]): Promise<void> {
   const addresses = names.map((name) => nodeNamed(run, name).privateAddress);
@@ -96,7 +102,7 @@ export const agentStep: Step = {
     };
     if (run.journal.data.isFormed === true) {
       // One at a time, so that the others keep the quorum and serve the apps.
-      for (const name of names) await install(name);
+      for (const name of await silentFirst(run, names)) await install(name);
       await waitUntilKnown(run, names);
       return;
     }

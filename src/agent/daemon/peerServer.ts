@@ -17,14 +17,15 @@ import { Domain, VERSION } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { RequestKey } from '../router/goodAnswers';
 import { routedSettings } from '../router/routes';
-import { alignPause } from '../system/timing';
+import { alignPause, MINUTE } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
 import { answerSearch } from '../traffic/searchFiles';
 import { readOwnTraffic } from '../apps/logs/trafficQueries';
 import { reportIfUnexpected } from '../system/unexpected';
 import { DatabaseId } from '../../protocol/database/apps';
 import { writeTerminalDump } from '../backups/backupStreams';
-import { sendBytes } from '../stream';
+import { PipedRestore, restoreFromPipe } from '../restore/database/fromPipe';
+import { sendBytes, type Stream } from '../stream';
 import { replyWithEvents } from './socketServer';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
@@ -94,12 +95,26 @@ const listFailures = ({ traffic, router }: Agent, app: string) =>
   traffic.find(app)?.failed.list.filter(({ endedAt }) => endedAt > router.reloadedAt) ?? [];
 
 /** The reader closes the connection. If this node did, its kernel would drop the last bytes while that reader pauses. */
-const sendDump = (agent: Agent, id: string, reply: ServerResponse): Promise<void> =>
+const replyUntilClosed = (
+  reply: ServerResponse,
+  work: (stream: Omit<Stream, 'body'>) => Promise<unknown>,
+): Promise<void> =>
   replyWithEvents(reply, true, async (stream) => {
-    await writeTerminalDump(agent, id, stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes));
+    await work(stream);
     stream.send({ event: 'done', result: {} });
     if (!stream.signal.aborted) await once(stream.signal, 'abort');
   });
+
+const sendDump = (agent: Agent, id: string, reply: ServerResponse): Promise<void> =>
+  replyUntilClosed(reply, (stream) =>
+    writeTerminalDump(agent, id, stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes)),
+  );
+
+/** The request stays open after a refusal, because closing it would cut the connection before the error is sent. */
+const takeDump = (agent: Agent, input: PipedRestore, reply: ServerResponse): Promise<void> =>
+  replyUntilClosed(reply, (stream) =>
+    restoreFromPipe(agent, { ...stream, body: reply.req.iterator({ destroyOnReturn: false }) }, input),
+  );
 
 /** For requests that have the cluster's secret. */
 async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, reply: ServerResponse): Promise<void> {
@@ -127,6 +142,7 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
       return send(`${JSON.stringify(event)}\n`);
     });
   else if (pathname === '/dump') await sendDump(agent, v.parse(DatabaseId, query), reply);
+  else if (pathname === '/restore') await takeDump(agent, v.parse(PipedRestore, query), reply);
   else if (pathname === '/search') {
     const search = v.parse(LogSearch, query);
     const open = agent.traffic.find(search.app);
@@ -153,9 +169,9 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   reply.end();
 }
 
-/** Answers other agents. Nothing here changes anything. */
+/** Answers other agents. Only `/restore` changes something, and its dump may take longer than Node allows a request by default. */
 export const createPeerServer = (agent: Agent): Server =>
-  createServer((request, reply) => {
+  createServer({ requestTimeout: 0, headersTimeout: MINUTE }, (request, reply) => {
     answer(agent, request, reply).catch((error: unknown) => {
       reportIfUnexpected(error);
       reply.destroy();

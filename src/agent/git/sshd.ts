@@ -22,6 +22,7 @@ export const TERMINAL_LIMITS = {
   minutes: 60,
   /** For the values on standard input. */
   inputBytes: 500_000,
+  /** For all those values, and for a pause within a dump. */
   inputSeconds: 60,
   /** After this time without reading, a reader no longer keeps a command alive that may be blocking others. */
   stalledSeconds: 10,
@@ -54,7 +55,8 @@ PerSourceMaxStartups 32
 
 ForceCommand exec /bin/sh ${SESSION_FILE} ${AGENT_PATH} ${TERMINAL_LIMITS.sessions}
 DisableForwarding yes
-PermitTTY no
+# For console and pg:psql.
+PermitTTY yes
 PermitTunnel no
 PermitUserRC no
 PermitUserEnvironment ${KEY_VARIABLE}

@@ -9,8 +9,10 @@ const IN_TERMINAL: readonly (readonly [title: RegExp, command: string])[] = [
   [/Scale App/, 'ps:scale -a APP TYPE=NUMBER'],
   [/Roll Back App in VS Code and choose (v\d+)/, 'rollback -a APP $1'],
   [/Add Domain/, 'domains:add -a APP DOMAIN'],
-  // A command that asks questions is named after "with", and needs the editor's terminal.
+  // A command that asks questions is named after "with", and needs a prompt.
   [/Run Command in App(?! with)/, 'run -a APP COMMAND'],
+  [/Run Command in App(?= with)/, 'console -a APP'],
+  [/Open psql/, 'pg:psql -a APP'],
 ];
 
 const ONLY_IN_EDITOR =

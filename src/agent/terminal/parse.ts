@@ -7,17 +7,9 @@ import { parseLogTime } from '../../core/parse/logTime';
 import { LIMITS } from '../../protocol/rules';
 import { AgentError } from '../errors';
 import { nearest } from '../../core/model/nearest';
+import { adviseOn } from './otherWays';
 import type { CommandName, TerminalRequest } from './request';
-import {
-  DEFAULT_LINES,
-  explainCommand,
-  flagOf,
-  listCommands,
-  OTHER_WAYS,
-  usageOf,
-  USAGES,
-  type FlagName,
-} from './usage';
+import { DEFAULT_LINES, explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
 
 /** The command of `run`, and the words before it. */
 const MAX_LINE = LIMITS.command + 1_000;
@@ -39,10 +31,7 @@ export function suggest(given: string, names: readonly string[]): string {
 
 function findCommand(word: string): Name {
   if (Object.hasOwn(USAGES, word)) return word as Name;
-  const [, advice] = OTHER_WAYS.find(([names]) => names.test(word)) ?? [];
-  const next =
-    advice === undefined ? `${suggest(word, Object.keys(USAGES))} Run "deis help" to list them all.` : ` ${advice}`;
-  throw refusal(`There is no command ${shown(word)}.${next}`);
+  throw refusal(`There is no command ${shown(word)}. ${adviseOn(word, Object.keys(USAGES))}`);
 }
 
 function findFlag(name: Name, word: string): FlagName {
@@ -52,14 +41,14 @@ function findFlag(name: Name, word: string): FlagName {
   throw misuse(name, `${name} has no flag ${shown(word)}.${suggest(word, flags)}`);
 }
 
-/** For `run`, the flags end at the first other word, and the only operand is the rest of the line as it was sent. */
+/** For `run` and `console`, the flags end at the first other word, and the only operand is the rest of the line as it was sent. */
 function split(name: Name, text: string): { flags: Flags; operands: string[] } | 'help' {
   const flags = new Map<FlagName, string>();
   const operands: string[] = [];
   const words = text.matchAll(/\S+/g);
   for (const { 0: word, index } of words) {
     if (word === '--help' || word === '-h') return 'help';
-    if (name === 'run' && (word === '--' || !word.startsWith('-'))) {
+    if ((name === 'run' || name === 'console') && (word === '--' || !word.startsWith('-'))) {
       const rest = text.slice(index + (word === '--' ? word.length : 0)).trimStart();
       return { flags, operands: rest === '' ? [] : [rest] };
     }
@@ -117,6 +106,7 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'apps':
     case 'info':
     case 'releases':
+    case 'config:export':
       atMost(0);
       return {};
     case 'logs':
@@ -145,12 +135,21 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'domains:remove':
       return { domain: cleanDomain(needed('a domain')) };
     case 'pg:dump':
+    case 'pg:psql':
       return { name: atMost(1)[0] };
+    case 'pg:restore':
+      if (!flags.has('--app')) throw misuse(name, 'pg:restore replaces data, so it always needs -a.');
+      return {
+        name: atMost(1)[0],
+        allowMissing: flags.has('--allow-missing'),
+        keepRunning: flags.has('--keep-running'),
+      };
+    case 'console':
     case 'run':
       // Otherwise a task for another cluster's app would run in this cluster's only one.
       if (!flags.has('--app') && /\s(?:-a|--app)[ =]\S+\s*$/.test(operands[0] ?? ''))
         throw misuse(name, 'All words after the command belong to it, so -a must come before it.');
-      return { line: needed('a command'), raw: flags.has('--raw') };
+      return name === 'console' ? { line: operands[0] } : { line: needed('a command'), raw: flags.has('--raw') };
   }
 }
 

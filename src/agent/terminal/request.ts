@@ -4,6 +4,7 @@ import { furtherNameProblem } from '../../core/model/data/databaseNames';
 import { Command, Domain, STREAMS } from '../../protocol';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';
+import { TtySize } from '../apps/containers/ttyInput';
 
 const key = { fingerprint: text(100) };
 /** Without `app`, the cluster must have only one. */
@@ -11,6 +12,8 @@ const ofApp = { ...key, app: v.optional(AppName) };
 const flag = v.optional(v.boolean(), false);
 const ofChange = { ...ofApp, force: flag };
 const ofRelease = { ...ofChange, skipReleaseCommand: flag };
+/** That of a further database. */
+const name = v.optional(validatedText(furtherNameProblem));
 
 export const TerminalRequest = v.variant('command', [
   v.object({ command: v.literal('apps'), ...key, json: flag }),
@@ -29,12 +32,25 @@ export const TerminalRequest = v.variant('command', [
   /** The text of an .env file follows the request. */
   v.object({ command: v.literal('config:set'), ...ofRelease }),
   v.object({ command: v.literal('config:unset'), ...ofRelease, names: v.array(validatedText(configKeyProblem)) }),
+  v.object({ command: v.literal('config:export'), ...ofApp }),
   v.object({ command: v.literal('domains:add'), ...ofApp, domain: Domain }),
   v.object({ command: v.literal('domains:remove'), ...ofApp, domain: Domain }),
   /** The input follows the request. Without `raw`, it is only noticed. */
   v.object({ command: v.literal('run'), ...ofApp, line: Command, raw: flag }),
-  /** `name` is that of a further database. */
-  v.object({ command: v.literal('pg:dump'), ...ofApp, name: v.optional(validatedText(furtherNameProblem)) }),
+  /** Lines of `TtyInput` follow the request. */
+  v.object({ command: v.literal('console'), ...ofApp, line: v.optional(Command), size: TtySize }),
+  /** The same. Without `size`, SQL follows. */
+  v.object({ command: v.literal('pg:psql'), ...ofApp, name, size: v.optional(TtySize) }),
+  v.object({ command: v.literal('pg:dump'), ...ofApp, name }),
+  /** The dump follows the request. */
+  v.object({
+    command: v.literal('pg:restore'),
+    ...ofChange,
+    app: AppName,
+    name,
+    allowMissing: flag,
+    keepRunning: flag,
+  }),
 ]);
 export type TerminalRequest = v.InferOutput<typeof TerminalRequest>;
 export type CommandName = TerminalRequest['command'];

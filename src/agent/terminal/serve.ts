@@ -14,15 +14,20 @@ import type { Stream } from '../stream';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { addAppDomain, removeAppDomain, restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
 import { dumpAppDatabase } from './dump';
+import { exportValues } from './exportValues';
 import { printLogs } from './logs';
 import { suggest } from './parse';
 import type { Operation } from './operation';
+import { openConsole, openPsql } from './prompts';
 import type { TerminalRequest, TerminalResult } from './request';
+import { restoreAppDatabase } from './restore';
 import { runInApp } from './run';
 import { listApps, listReleases, showInfo } from './views';
 
 /** As in the window, logs and data can be read while a node has an old agent. */
-const READING: readonly TerminalRequest['command'][] = ['info', 'releases', 'logs', 'pg:dump'];
+const READING: readonly TerminalRequest['command'][] = ['info', 'releases', 'logs', 'pg:dump', 'config:export'];
+/** These may stay open for long, and so may `logs --follow`. */
+const LONG: readonly TerminalRequest['command'][] = ['run', 'console', 'pg:psql', 'pg:dump', 'pg:restore'];
 
 /** @throws AgentError */
 function findOperatorKey(git: GitRecord | undefined, fingerprint: string): GitRecord['keys'][number] {
@@ -72,6 +77,8 @@ function operate(
       return setValues(operation, request);
     case 'config:unset':
       return unsetValues(operation, request);
+    case 'config:export':
+      return exportValues(operation);
     case 'domains:add':
       return addAppDomain(operation, request);
     case 'domains:remove':
@@ -80,6 +87,12 @@ function operate(
       return runInApp(operation, request);
     case 'pg:dump':
       return dumpAppDatabase(operation, request);
+    case 'pg:restore':
+      return restoreAppDatabase(operation, request);
+    case 'pg:psql':
+      return openPsql(operation, request);
+    case 'console':
+      return openConsole(operation, request);
   }
 }
 
@@ -128,12 +141,12 @@ export function createTerminal(
     if (request.command === 'apps') return listApps(state, apps, request);
     const app = findApp(state.apps, request.app);
     const live = findApp(apps, app.name);
-    const isLong = ['run', 'pg:dump'].includes(request.command) || (request.command === 'logs' && request.follow);
+    const isLong = LONG.includes(request.command) || (request.command === 'logs' && request.follow);
     // One session stays free, so that these can't keep out a rollback.
     if (isLong && longCommands >= TERMINAL_LIMITS.sessions - 1)
       throw new AgentError(
         'busy',
-        `This node already serves ${longCommands} commands of "run", "pg:dump" and "logs --follow", which is its limit. End one of them, or use another node.`,
+        `This node already serves ${longCommands} commands that stay open, such as "run", "console" and "logs --follow", which is its limit. End one of them, or use another node.`,
       );
     const advice = new TerminalAdvice(app.name);
     const stream = { ...advice.addToWarnings(client), by: nameOfKey(key) };

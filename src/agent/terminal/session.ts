@@ -13,13 +13,18 @@ import { asPlainLine } from '../system/plainLine';
 import { now } from '../system/timing';
 import { parseCommandLine, type ParsedRequest } from './parse';
 import { TerminalResult } from './request';
+import { chooseTty, openTty, withPromptHint, type Tty } from './tty';
 
 /** Many CI systems end a job that is silent for ten minutes. */
 const SILENCE_MS = 5 * MINUTE;
 /** No process has this id, so a tail that waits for it looks at its output only once. */
 const NO_PROCESS = 2 ** 31 - 1;
 
+const READING_INPUT = ['run', 'config:set', 'pg:restore'];
+
 export interface Terminal {
+  /** Present if ssh has asked for a terminal. */
+  readonly tty?: Tty | undefined;
   readonly stdin: () => AsyncIterable<Buffer>;
   /** Resolves when the data has left this process. Waiting for that makes the agent wait for a slow reader. */
   readonly write: (to: OutputName, data: string | Uint8Array) => Promise<void>;
@@ -34,7 +39,8 @@ const lostAgent = (): AgentError =>
   );
 
 async function relay(terminal: Terminal, request: ParsedRequest): Promise<number> {
-  const isRaw = request.command === 'run' && request.raw === true;
+  const tty = chooseTty(request, terminal.tty);
+  const isRaw = request.command === 'run' ? request.raw === true : ['console', 'pg:psql'].includes(request.command);
   let wroteAt = now();
   const writer = (to: OutputName) => (text: string) => {
     wroteAt = now();
@@ -45,8 +51,10 @@ async function relay(terminal: Terminal, request: ParsedRequest): Promise<number
   // The output of a change is that of its release command, which is no result.
   const output = ['run', 'logs'].includes(request.command) ? print : note;
   async function* body(): AsyncGenerator<Buffer> {
-    yield Buffer.from(`${JSON.stringify(request)}\n`);
-    if (request.command === 'run' || request.command === 'config:set') yield* terminal.stdin();
+    yield Buffer.from(`${JSON.stringify({ ...request, size: tty?.size() })}\n`);
+    if (tty !== undefined) yield* tty.takeOver();
+    else if (request.command === 'pg:psql') yield* withPromptHint(terminal.stdin(), note);
+    else if (READING_INPUT.includes(request.command)) yield* terminal.stdin();
   }
   let step = '';
   for await (const event of terminal.ask(body())) {
@@ -113,10 +121,14 @@ function exitWithClient(): void {
 
 export function runTerminalSession(): Promise<number> {
   exitWithClient();
+  const tty = openTty();
   return runLine(process.env['SSH_ORIGINAL_COMMAND'] ?? '', process.env[KEY_VARIABLE] ?? '', {
+    tty,
     stdin: () => wholeInput(process.stdin, process.stdout.fd),
-    write: (to, data) =>
-      new Promise((resolve, reject) => process[to].write(data, (error) => (error ? reject(error) : resolve()))),
+    write(to, data) {
+      const sent = typeof data === 'string' && tty?.isRaw === true ? data.replaceAll('\n', '\r\n') : data;
+      return new Promise((resolve, reject) => process[to].write(sent, (error) => (error ? reject(error) : resolve())));
+    },
     async *ask(chunks) {
       const body = Readable.from(chunks, { objectMode: false });
       // With keep-alive, the agent can refuse a request while its input is still on the way.

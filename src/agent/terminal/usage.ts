@@ -12,7 +12,9 @@ export const FLAGS = {
   '--since': { value: 'TIME', effect: 'Only lines after a time such as 30m, 1h, 2d or 2026-03-14T02:10:00Z.' },
   '--follow': { short: '-f', effect: `Goes on with new lines, for at most ${TERMINAL_LIMITS.minutes} minutes.` },
   '--skip-release-command': { effect: "Does not run the app's release command." },
-  '--force': { effect: "Also erases data on the processes' disks, or replaces the address of a database." },
+  '--force': { effect: "Also erases data on the processes' disks, or replaces a database or its address." },
+  '--allow-missing': { effect: 'Restores although some objects are missing, or the text of the dump is damaged.' },
+  '--keep-running': { effect: 'Restores although the app has scheduled jobs or workers that are not paused.' },
   '--raw': { effect: 'Passes input, output and errors through byte for byte. It hides nothing, not even secrets.' },
 } as const;
 export type FlagName = keyof typeof FLAGS;
@@ -33,7 +35,7 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   apps: { example: '[--json]', summary: 'Lists the apps.', flags: ['--json'] },
   info: {
     example: '-a APP [--json]',
-    summary: 'Shows the address, processes, release, warnings and names of values.',
+    summary: 'Shows the address, processes, release, warnings, jobs, backups and names of values.',
     flags: ['--app', '--json'],
   },
   logs: {
@@ -66,6 +68,12 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     note: 'Other values stay as they are. If a value changes, a new release starts.',
   },
   'config:unset': { example: '-a APP NAME', summary: 'Removes the named values.', flags: OF_RELEASE },
+  'config:export': {
+    example: '-a APP > values.env',
+    summary: 'Prints the values with their secrets, in the form that config:set reads.',
+    flags: ['--app'],
+    note: 'References stay references. What the cluster sets itself, such as DATABASE_URL, is left out.',
+  },
   'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'] },
   'domains:remove': { example: '-a APP www.example.com', summary: 'Removes a domain.', flags: ['--app'] },
   run: {
@@ -74,35 +82,31 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     flags: ['--app', '--raw'],
     note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, both of its outputs arrive on stdout, as lines of text with the secrets hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "date '+%d %B'"`,
   },
+  console: {
+    example: '-a APP [COMMAND]',
+    summary: 'Opens a shell, or that command, in a new container.',
+    flags: ['--app'],
+    note: `It needs a terminal, which the function from Copy Alias asks for, as ssh -t does. Nothing is hidden. The container ends with the connection, or after ${TERMINAL_LIMITS.minutes} minutes.`,
+  },
+  'pg:psql': {
+    example: '-a APP [NAME] [< script.sql]',
+    summary: "Opens psql on the app's database, or runs the SQL on standard input.",
+    flags: ['--app'],
+    note: 'NAME chooses a further database of the app. A script stops at its first error, and exits with code 3. psql runs in an empty container, so \\copy takes only stdin and stdout.',
+  },
   'pg:dump': {
     example: '-a APP [NAME] > app.dump',
     summary: "Writes the app's database to stdout, in pg_dump's custom format.",
     flags: ['--app'],
-    note: 'NAME chooses a further database of the app. Nothing in the dump is hidden. pg_restore reads it, and so does Restore Database in VS Code.',
+    note: 'NAME chooses a further database of the app. Nothing in the dump is hidden. pg_restore reads it, and so do "deis pg:restore" and Restore Database in VS Code.',
+  },
+  'pg:restore': {
+    example: '-a APP [NAME] --force < app.dump',
+    summary: "Replaces the app's database with the dump on standard input.",
+    flags: ['--app', '--force', '--allow-missing', '--keep-running'],
+    note: 'It always needs -a. A dump that is cut off changes nothing, and Restore Database in VS Code can undo a restore. To copy a database, write: deis pg:dump -a FROM | deis pg:restore -a TO --force',
   },
 };
-
-/** The commands that people know from other hosts, and how their job is done here. */
-export const OTHER_WAYS: readonly (readonly [names: RegExp, advice: string])[] = [
-  [/create|destroy/, 'No command of the terminal creates or destroys anything. Do that in VS Code.'],
-  [
-    /(?:^|:)p?sql$|^(?:pg|db|postgres):(?:connect|console|shell)$|^dbshell$/,
-    `For a prompt, run Open psql in VS Code. If the app's image has psql, a script can be piped in: deis run -a APP --raw 'psql $DATABASE_URL' < script.sql`,
-  ],
-  [
-    /(?:^|:)(?:console|shell|bash|sh|ssh|exec|enter)$/,
-    'For a console, use Run Command in App in VS Code. Here, "deis run -a APP COMMAND" runs one command, and passes its input on.',
-  ],
-  [
-    /(?:^|[:_])(?:restore|import)$/,
-    'To load a dump or a backup, run Restore Database in VS Code. To go back to earlier code, use "deis rollback".',
-  ],
-  [/(?:^|[:_])(?:dump|backups?|export)$/, 'To save the database, write: deis pg:dump -a APP > app.dump'],
-  [
-    /^(?:config|env)(?::(?:get|show|list))?$/,
-    '"deis info" lists the names of the values. To print one, which may be a secret, write: deis run -a APP --raw printenv NAME',
-  ],
-];
 
 export const usageOf = (name: keyof typeof USAGES): string => `deis ${name} ${USAGES[name].example}`;
 
@@ -122,7 +126,7 @@ export const listCommands = (): string[] => [
   ...asTable(Object.entries(USAGES).map(([name, { example, summary }]) => [`deis ${name} ${example}`, summary])),
   '',
   '"deis" stands for this ssh command. -a can be left out if the cluster has only one app.',
-  'All commands but help need a key that may operate apps. run --raw and pg:dump hide nothing, so such a key can reach every value and all data.',
+  'All commands but help need a key that may operate apps. Several of them hide nothing, so such a key can reach every value and all data.',
 ];
 
 export function explainCommand(name: keyof typeof USAGES): string[] {

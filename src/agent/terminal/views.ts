@@ -18,12 +18,12 @@ import type { State } from '../cluster/state';
 import { warnOfTrouble } from '../database/server/appTroubles';
 import { addressesOf } from '../git/addresses';
 import { TerminalAdvice } from '../git/terminalAdvice';
+import { showBackups, showJobs, timeOf } from './backupsAndJobs';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
 import { asTable } from './usage';
 
 const asJson = (value: unknown): TerminalResult => ({ lines: JSON.stringify(value, undefined, 2).split('\n') });
-const timeOf = (at: number): string => new Date(at).toISOString().replace(/\.\d+/, '');
 
 const releaseOf = ({ version, summary, createdAt, by, canRollBack }: Release) => ({
   version,
@@ -79,6 +79,8 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     agent.view.known.members.find(({ address }) => address === node)?.hostname ?? null;
   // The entry of a release that an older agent has made lacks this.
   const file = summarizeFile(data.build?.record, data.config);
+  const jobs = showJobs(app);
+  const backups = showBackups(state, record);
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),
@@ -91,6 +93,8 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...readTroubles(agent.peers, app.name).map(warnOfTrouble),
       ...listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
     ],
+    jobs: jobs.json,
+    backups: backups.json,
     valueNames: Object.keys(withDatabase(record, data).config).sort(),
     differsFromFile: file === undefined ? [] : nameDrift(file, settingsOf(record), scaleWithoutPause(record)),
   };
@@ -113,6 +117,8 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       `Processes: ${describeScale(app.scale)}`,
       ...asTable(processes).map((line) => `  ${line}`),
       ...section('Warnings', info.warnings),
+      ...section('Scheduled jobs', jobs.lines),
+      ...section('Last backups', backups.lines),
       `Names of values: ${joinNames(info.valueNames, Infinity) || 'none'}`,
       ...(file === undefined
         ? []

@@ -1,25 +1,43 @@
-/** The line that makes `deis` the start of the terminal's commands. */
+/** What makes `deis` the start of the terminal's commands. */
 
-/** `-T` asks for no terminal, which the nodes would refuse. Without `--`, ssh would take `deis --help` for a flag of its own. */
+/** Programs get this line. `-T` asks for no terminal. Without `--`, ssh would take `deis --help` for a flag of its own. */
 export const writeAlias = (login: string, port: number): string => `alias deis='ssh -T -p ${port} ${login} --'`;
 
+/** With these, ssh gives up within a minute if its node dies. */
+const TIME_LIMITS = '-o ConnectTimeout=40 -o ServerAliveInterval=10';
+
+/** A shell would expand an earlier alias in the function's name. ssh itself looks only at the input, and would spoil a redirected output. */
+const forPosix = (target: string): string => `unalias deis 2> /dev/null || true
+deis() {
+  local tty=-T
+  case "\${1-}" in console | pg:psql) if [ -t 0 ] && [ -t 1 ]; then tty=-t; fi ;; esac
+  ssh "$tty" ${TIME_LIMITS} ${target} "$@"
+}`;
+
 /**
- * PowerShell's aliases take no arguments, so there it is a function. Windows PowerShell 5.1 sends a pipe to a program as ASCII, with a
- * question mark for each other letter, unless the global `$OutputEncoding` says otherwise. All output of a function is
- * decoded as text, which would spoil a dump.
+ * Windows PowerShell 5.1 drops the double quotes within a program's arguments, so the function escapes them, and makes later versions pass
+ * arguments alike. It would send a pipe as ASCII, and read output in the console's code page. All that passes through a function is
+ * text, which would spoil a dump.
  */
+const forPowerShell = (target: string): string => String.raw`function deis {
+  $advice = 'PowerShell changes binary data. For that, run: cmd /c "ssh -T ${TIME_LIMITS} ${target} COMMAND > FILE", or the same with < FILE'
+  if ($args[0] -in 'pg:dump', 'pg:restore') { throw $advice }
+  if ($args -contains '--raw') { Write-Warning $advice }
+  $isPiped = $MyInvocation.ExpectingInput -or $MyInvocation.PipelineLength -gt 1 -or $MyInvocation.Line -match '>[^''"]*$'
+  $isRedirected = $isPiped -or [Console]::IsInputRedirected -or [Console]::IsOutputRedirected
+  $tty = if ($args[0] -in 'console', 'pg:psql' -and -not $isRedirected) { '-t' } else { '-T' }
+  $PSNativeCommandArgumentPassing = 'Legacy'
+  $line = "$args" -replace '(\\*)"', '$1$1\"'
+  $before = $global:OutputEncoding, [Console]::OutputEncoding
+  $global:OutputEncoding = [Console]::OutputEncoding = [Text.UTF8Encoding]::new($false)
+  try {
+    if ($MyInvocation.ExpectingInput) { $input | ssh $tty ${TIME_LIMITS} ${target} $line }
+    else { ssh $tty ${TIME_LIMITS} ${target} $line }
+  } finally { $global:OutputEncoding, [Console]::OutputEncoding = $before }
+}`;
+
+/** The function that Copy Alias copies. It asks for a terminal only for the two prompts, and only if input and output are one. */
 export function aliasFor(platform: NodeJS.Platform, alias: string): string {
-  if (platform !== 'win32') return alias;
-  const ssh = alias.split("'")[1] ?? '';
-  return [
-    'function deis {',
-    `  $advice = 'PowerShell changes binary data. For that, run: cmd /c "${ssh} COMMAND > FILE"'`,
-    "  if ($args[0] -eq 'pg:dump') { throw $advice }",
-    "  if ($args -contains '--raw') { Write-Warning $advice }",
-    '  $before = $global:OutputEncoding',
-    '  $global:OutputEncoding = [Text.UTF8Encoding]::new($false)',
-    `  try { if ($MyInvocation.ExpectingInput) { $input | ${ssh} @args } else { ${ssh} @args } }`,
-    '  finally { $global:OutputEncoding = $before }',
-    '}',
-  ].join('\n');
+  const target = alias.split("'")[1]?.replace('ssh -T ', '') ?? '';
+  return platform === 'win32' ? forPowerShell(target) : forPosix(target);
 }

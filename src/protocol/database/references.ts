@@ -18,6 +18,9 @@ const MARK = /(?<!\$)(\$+)(\{\{\s*(?:database|redis)(?![\w-])[^{}$]*(?:\}\})?)/g
 /** Whether the value has a reference, or the escaped text of one. */
 export const isTemplate = (value: string): boolean => value.search(MARK) >= 0;
 
+/** The template that stands for this text, and has no reference. */
+export const escapeReferences = (text: string): string => text.replaceAll(MARK, '$1$1$2');
+
 function parse(braces: string): Reference | undefined {
   const ofRedis = FIELDS.find((each) => each !== 'name' && each === /^\{\{\s*redis\.(\w+)\s*\}\}$/.exec(braces)?.[1]);
   if (ofRedis !== undefined) return { name: OF_REDIS, field: ofRedis };

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import type { OutputName } from '../../../protocol';
 import { inspectContainer } from '../../docker/containers';
-import { runProgram } from '../../system/program';
+import { runProgram, type RunOptions } from '../../system/program';
 import { sleep } from '../../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../../system/unexpected';
 
@@ -19,6 +19,18 @@ export interface Attachment {
   /** Is called once for each output, and reads it to its end. */
   readonly read: (output: AsyncIterable<Buffer>, name: OutputName) => Promise<void>;
 }
+
+/** Starts a container, and resolves with its exit code when its output has been passed on. */
+export type Start = (
+  id: string,
+  options: Required<Pick<RunOptions, 'signal' | 'onData' | 'onErrorData'>> & { stdin: Attachment['stdin'] },
+) => Promise<number>;
+
+const startWithPipes: Start = (id, { stdin, ...options }) =>
+  runProgram(['docker', 'start', '--attach', ...(stdin === undefined ? [] : ['--interactive']), id], {
+    ...options,
+    stdin: stdin ?? [],
+  });
 
 /** Undefined before the container's start, and 0 after its end. */
 async function findPid(id: string): Promise<number | undefined> {
@@ -40,7 +52,7 @@ async function awaitExit(id: string, signal: AbortSignal): Promise<void> {
  * Starts the container, and resolves with its exit code when both outputs have been read. A slow reader makes the command wait. Once the
  * command has ended, the last few megabytes are taken into memory, because Docker keeps the container locked until they are read.
  */
-export async function attach(id: string, { signal, stdin, read }: Attachment): Promise<number> {
+export async function attach(id: string, { signal, stdin, read }: Attachment, start = startWithPipes): Promise<number> {
   const stdout = new PassThrough();
   const stderr = new PassThrough();
   const ended = new AbortController();
@@ -52,9 +64,7 @@ export async function attach(id: string, { signal, stdin, read }: Attachment): P
   signal.throwIfAborted();
   signal.addEventListener('abort', end);
   awaitExit(id, ended.signal).then(end, reportIfUnexpected);
-  const command = ['docker', 'start', '--attach', ...(stdin === undefined ? [] : ['--interactive']), id];
-  const options = { signal, stdin: stdin ?? [], onData: feed(stdout), onErrorData: feed(stderr) };
-  const running = runProgram(command, options).finally(() => {
+  const running = start(id, { signal, stdin, onData: feed(stdout), onErrorData: feed(stderr) }).finally(() => {
     signal.removeEventListener('abort', end);
     end();
     stdout.end();

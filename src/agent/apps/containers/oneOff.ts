@@ -43,18 +43,15 @@ interface ContainerOptions {
 }
 
 /** Returns the container's id. The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
-export async function createContainer(
-  { config, build, folder }: RunData,
+export async function createFromImage(
+  image: string,
   { name = '', entrypoint, env = [], labels, input, hostConfig }: ContainerOptions,
 ): Promise<string> {
-  if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
-  const image = imageName(build.tag);
-  if (!(await hasImage(image))) await pullImage(image);
   const json = {
     Image: image,
     Entrypoint: entrypoint,
-    Env: [...environment(config, build), ...env],
-    Labels: { ...labels, ...folderLabel(folder) },
+    Env: env,
+    Labels: labels,
     Healthcheck: { Test: ['NONE'] },
     AttachStdout: true,
     AttachStderr: true,
@@ -62,23 +59,38 @@ export async function createContainer(
     OpenStdin: input !== undefined,
     AttachStdin: input !== undefined,
     StdinOnce: input !== undefined,
-    HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...hostConfig },
+    HostConfig: { Init: true, ...hostConfig },
   };
   const ask = { json, query: { name }, idleMs: MINUTE };
-  return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask).catch(explainMissingFolder)).Id;
+  return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask)).Id;
 }
 
-async function withContainer<T>(
-  data: RunData,
-  command: string,
-  input: ContainerOptions['input'],
+/** The same with the image, the values and the shared folder of a release. */
+export async function createContainer({ config, build, folder }: RunData, options: ContainerOptions): Promise<string> {
+  if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
+  const image = imageName(build.tag);
+  if (!(await hasImage(image))) await pullImage(image);
+  return await createFromImage(image, {
+    ...options,
+    env: [...environment(config, build), ...(options.env ?? [])],
+    labels: { ...options.labels, ...folderLabel(folder) },
+    hostConfig: { Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...options.hostConfig },
+  }).catch(explainMissingFolder);
+}
+
+export type Create = (options: ContainerOptions) => Promise<string>;
+
+/** The container is removed after `work`, or when this process is gone. */
+export async function withOwnContainer<T>(
+  create: Create,
+  { entrypoint, input, hostConfig }: Pick<ContainerOptions, 'entrypoint' | 'input' | 'hostConfig'>,
   work: (id: string) => Promise<T>,
 ): Promise<T> {
-  const id = await createContainer(data, {
-    entrypoint: input === 'pipe' ? withWholeInput(shellCommand(command)) : shellCommand(command),
+  const id = await create({
+    entrypoint: input === 'pipe' ? withWholeInput(entrypoint) : entrypoint,
     labels: { [LABEL.owner]: `${process.pid}` },
     input,
-    hostConfig: { LogConfig: { Type: 'none' } },
+    hostConfig: { LogConfig: { Type: 'none' }, ...hostConfig },
   });
   try {
     return await work(id);
@@ -87,11 +99,23 @@ async function withContainer<T>(
   }
 }
 
+const withContainer = <T>(
+  data: RunData,
+  command: string,
+  input: ContainerOptions['input'],
+  work: (id: string) => Promise<T>,
+): Promise<T> =>
+  withOwnContainer(
+    (options) => createContainer(data, options),
+    { entrypoint: shellCommand(command), input, hostConfig: {} },
+    work,
+  );
+
 export const withLogins = async (app: AppRecord) =>
   urlsOf(app).size === 0 ? app : await withSpareLogins(app, (await patiently(readState)).cluster?.secret);
 
 /** The current release, or the one that a deploy has prepared under this id. */
-async function readRunData(name: string, prepared?: string): Promise<RunData> {
+export async function readRunData(name: string, prepared?: string): Promise<RunData> {
   const app = await readApp(name);
   if (prepared !== undefined && app.prepared?.id !== prepared)
     throw new AgentError('notFound', `The new image of ${name} was discarded. Deploy again.`);

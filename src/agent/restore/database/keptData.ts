@@ -3,13 +3,16 @@
  * on with them. The app's role owns them, but can't reach them through the proxy.
  */
 import * as v from 'valibot';
+import { unlessAborted } from '../../../adapters/net/abort';
 import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/data/restore';
 import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
-import { MINUTE, now } from '../../system/timing';
+import { MINUTE, now, SECOND } from '../../system/timing';
 import { reportIfUnexpected } from '../../system/unexpected';
 
 export const SLOW = { timeoutMs: 5 * MINUTE };
+/** DROP DATABASE waits for every session that is sending. One of them may feed this very restore, and ends only once its failure is told. */
+const DROP_WAIT_MS = 5 * SECOND;
 /** A DROP DATABASE that was interrupted leaves a database that can only be dropped. */
 const IS_HALF_DROPPED = 'datconnlimit = -2';
 
@@ -82,7 +85,7 @@ export async function withUnfinished<T>(fill: (database: string) => Promise<T>):
   try {
     return await fill(database);
   } catch (error) {
-    await drop(database).catch(reportIfUnexpected);
+    await unlessAborted(drop(database), AbortSignal.timeout(DROP_WAIT_MS)).catch(reportIfUnexpected);
     throw error;
   } finally {
     unfinished.delete(database);

@@ -13,17 +13,21 @@ const NAMED_OBJECTS = 3;
 export interface Choices {
   /** Goes on although objects without rows could not be created. */
   readonly allowMissing?: boolean;
+  /** How the caller sets `allowMissing`, as the end of a sentence. */
+  readonly howToAllow?: string;
   /** What is loaded, for the list of kept data. */
   readonly title?: string;
 }
 
-function requireComplete(missing: readonly string[]): void {
-  if (missing.length === 0) return;
+function requireComplete(missing: readonly string[], choices: Choices): void {
+  const { allowMissing, howToAllow = 'run Restore Database in the newest extension, or pass "allowMissing": true' } =
+    choices;
+  if (allowMissing === true || missing.length === 0) return;
   const named = missing.slice(0, NAMED_OBJECTS);
   const more = missing.length > NAMED_OBJECTS ? ' More are missing.' : '';
   throw new AgentError(
     'failed',
-    `The rows can be restored, but not everything else. ${named.join(' ')}${more} To restore anyway, run Restore Database in the newest extension, or pass "allowMissing": true.`,
+    `The rows can be restored, but not everything else. ${named.join(' ')}${more} To restore anyway, ${howToAllow}.`,
   );
 }
 
@@ -39,18 +43,18 @@ export const load = (
   login: Login,
   dump: AsyncIterable<Buffer>,
   signal: AbortSignal,
-  { allowMissing = false, title }: Choices = {},
+  choices: Choices = {},
 ): Promise<string> =>
   withUnfinished(async (database) => {
     const loaded = await loadDump({ database, login }, dump, signal, (sql) => atPaceOfStandbys(sql, signal));
-    if (!allowMissing) requireComplete(loaded.missing);
+    requireComplete(loaded.missing, choices);
     const id = await newKeptId('loaded', login.name);
     await runSql(
       `BEGIN;
 ALTER DATABASE ${database} RENAME TO ${id};
 ALTER DATABASE ${id} RESET ALL;
 ${loaded.searchPath === undefined ? '' : storePathScript(id, loaded.searchPath)}
-${storeReportScript(id, { title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork] })}
+${storeReportScript(id, { title: choices.title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork] })}
 COMMIT;`,
       SLOW,
     );
@@ -58,15 +62,11 @@ COMMIT;`,
   }).catch(unchanged);
 
 /** Switches to kept data, and resolves with notes on what it lacks. Without `id`, that is the data that was replaced last. */
-export async function restoreKept(
-  name: string,
-  id?: string,
-  { allowMissing = false }: Choices = {},
-): Promise<string[]> {
+export async function restoreKept(name: string, id?: string, choices: Choices = {}): Promise<string[]> {
   const kept = await findKept(name, id);
   const { notes, missing, wontWork } = await readReport(kept);
   try {
-    if (!allowMissing) requireComplete(missing);
+    requireComplete(missing, choices);
   } catch (error) {
     unchanged(error);
   }

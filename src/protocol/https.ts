@@ -1,6 +1,9 @@
 /** The part of the protocol for HTTPS. The extension checks the rules before a call, the agent again. */
 import * as v from 'valibot';
+import { bundleSizeProblem } from '../core/model/apps/https';
 import type { Calls } from './declaration';
+import { appDomainProblem } from './rules';
+import { AppName, validatedText } from './schemas';
 
 /** The label of the Swarm configs that hold certificates. */
 export const PEM_LABEL = 'deis.pem';
@@ -49,8 +52,19 @@ export const Certificate = v.object({
   problem: v.optional(v.string()),
   nextTryAt: v.optional(v.number()),
   hasSharedQuota: v.boolean(),
+  isOwn: v.optional(v.boolean()),
 });
 export type Certificate = v.InferOutput<typeof Certificate>;
+
+/** A certificate, its chain and its key, as PEM. It is a secret. */
+export const CertificateBundle = validatedText(bundleSizeProblem);
+
+const OF_OWN_CERTIFICATE = {
+  to: 'anyNode',
+  waitsForQuorum: true,
+  needs: [{ version: 10, feature: 'A certificate of your own' }],
+  result: v.object({ message: v.string(), warning: v.optional(v.string()) }),
+} as const;
 
 export const HTTPS_CALLS = {
   /** Finds the URL of the authority's terms, if it has any, without accepting them. */
@@ -75,4 +89,11 @@ export const HTTPS_CALLS = {
   },
   /** The account and the certificates stay stored, because the authority limits how many new ones it issues. */
   disableHttps: { to: 'anyNode', waitsForQuorum: true, input: v.object({}), result: v.object({}) },
+  /** It serves those of the app's domains that it covers. These two end when the reachable routers have the change. */
+  addCertificate: { ...OF_OWN_CERTIFICATE, input: v.object({ app: AppName, pem: CertificateBundle }) },
+  /** Without `domain`, it removes all that the owner has added to the app. */
+  removeCertificate: {
+    ...OF_OWN_CERTIFICATE,
+    input: v.object({ app: AppName, domain: v.optional(validatedText(appDomainProblem)) }),
+  },
 } as const satisfies Calls;

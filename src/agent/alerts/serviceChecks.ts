@@ -14,13 +14,12 @@ import { describeTrouble } from '../database/server/appTroubles';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { describeFolder } from '../folders/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';
-import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
 import { jobsOf } from '../jobs/definitions/describeJobs';
 import { describeRedis } from '../redis/status';
-import { allHosts } from '../router/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { checkBackups } from './backupChecks';
+import { checkCertificates } from './certificateChecks';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
 import { describeFailedRequests } from '../../core/model/apps/traffic';
@@ -165,22 +164,6 @@ function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[]
     };
     const wasPlanned = last.outcome === 'interrupted' && last.startedAt < plannedUntil;
     return [{ ...about, problem, isSuspended: isDisturbed || wasPlanned }];
-  });
-}
-
-/** A domain that has never had a certificate is not reported. */
-function checkCertificates(state: State): Check[] {
-  if (activeAccount(state) === undefined) return [];
-  return [...allHosts(state)].flatMap((domain): Check[] => {
-    const { issued } = recordOf(state, domain);
-    if (issued === undefined) return [];
-    const expiry = `${issued.expiresAt > Date.now() ? 'expires' : 'expired'} on ${new Date(issued.expiresAt).toISOString().slice(0, 10)}`;
-    const problem = {
-      cause: `The certificate of ${plainName(domain)} could not be renewed. It ${expiry}.`,
-      advice: "Run Show Certificates on the app's Domains row to see the cause.",
-    };
-    const isIssued = describeCertificate(state, domain, Date.now()).state === 'issued';
-    return [{ kind: 'certificate', subject: domain, problem: isIssued ? undefined : problem }];
   });
 }
 

@@ -1,12 +1,21 @@
-/** The records that give each domain to one app. */
+/** The records that give each domain or wildcard to one app. */
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
+import { withoutWildcards } from '../../core/model/apps/wildcards';
 import { ignoreMissing, removeFromDocker } from '../docker/api';
-import { Domain } from '../../protocol';
+import { AppDomain } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { createRecord, parseRecord, readConfig } from './recordStore';
 
-export const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
+export const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: AppDomain, app: AppName });
+
+export const domainsOfApp = (
+  { domains }: { readonly domains: readonly v.InferOutput<typeof DomainRecord>[] },
+  app: string,
+): string[] => domains.flatMap((each) => (each.app === app ? each.domain : []));
+
+/** Those that a request can name, unlike a wildcard. */
+export const exactDomainsOf: typeof domainsOfApp = (state, app) => withoutWildcards(domainsOfApp(state, app));
 
 /** A name has 64 characters at most. */
 export const domainName = (domain: string): string =>

@@ -69,6 +69,8 @@ const Progress = v.object({
       hosts: v.array(v.string()),
       ids: v.array(v.string()),
       hasHttps: v.optional(v.boolean()),
+      /** The ids of the certificates of `hosts`. */
+      certificates: v.optional(v.array(v.string())),
       /** The app's settings, as JSON. */
       settings: v.optional(v.string()),
       trustedProxies: v.optional(v.array(v.string())),

@@ -12,6 +12,7 @@ import { CronRecord } from '../../protocol/jobs';
 import { AppRecord, appName } from './appRecord';
 import { DatabaseRecord, databaseRecordName } from './databaseRecord';
 import { DomainRecord, domainName } from './domainRecord';
+import { installedName, InstalledRecord } from './installedRecord';
 import { ClusterRecord } from './clusterRecord';
 import { GitRecord } from './gitRecord';
 import { TurnRecord } from './turnRecord';
@@ -33,6 +34,7 @@ export const State = v.object({
   cron: v.optional(v.array(CronRecord)),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
+  installed: v.optional(v.array(InstalledRecord)),
   /** The names of the records that are damaged, or that only a newer agent understands. */
   unreadable: v.optional(v.array(v.string())),
 });
@@ -75,6 +77,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     cron: records.filter((record) => v.is(CronRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),
+    installed: records.filter((record) => v.is(InstalledRecord, record)),
   };
   const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
   return { ...state, unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
@@ -103,5 +106,6 @@ export function withLastReadable(state: State, last: State): State {
       last.databases?.filter(({ app }) => isUnreadable(databaseRecordName(app))) ?? [],
     ),
     certificates: [...certificates, ...(last.certificates ?? []).filter(({ domain }) => !certified.has(domain))],
+    installed: state.installed?.concat(last.installed?.filter((each) => isUnreadable(installedName(each))) ?? []),
   };
 }

@@ -4,7 +4,7 @@ import type { State } from '../cluster/state';
 import type { OwnCertificates } from '../https/ownCertificates';
 import { readNodeKind } from '../limits/budget';
 import { parseRotation, PROCESS_MAP } from '../router/processMap';
-import { allHosts, planRoutes } from '../router/routes';
+import { allNames, planRoutes } from '../router/routes';
 import { readIfPresent } from '../system/files';
 
 /** The processes that the running router uses. Its file names no release, so they count as the current one's. A reboot deletes the file. */
@@ -44,7 +44,8 @@ export async function keepRoutes(
       containers: peers.lastReport(address)?.containers ?? inherited.filter((each) => each.address === address),
     }));
     const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
-    await router.serve({ ...planRoutes(state, nodes), hasFront, tls: certificates.plan(allHosts(state)) });
+    const routing = planRoutes(state, nodes);
+    await router.serve({ ...routing, hasFront, tls: certificates.plan(routing.routes.flatMap(allNames)) });
     if (dockerStarts.join() === router.dockerStarts.join()) return;
     router.dockerStarts = dockerStarts;
     news.announce();

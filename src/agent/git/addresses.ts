@@ -1,7 +1,9 @@
 /** Where an app is reached, for the user's terminal. */
 import { publicPathsTo } from '../../core/model/apps/appPaths';
+import { withPrimaryFirst } from '../../core/model/apps/primaryDomain';
 import { findSiteHost, internalAddress } from '../../core/model/cluster/names';
 import { settingsOf } from '../cluster/appRecord';
+import { exactDomainsOf } from '../cluster/domainRecord';
 import type { State } from '../cluster/state';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
@@ -18,8 +20,8 @@ function addressAt(state: State, app: string, host: string): string {
 
 function ownAddresses(state: State, app: string): string[] {
   if (settingsIn(state, app).isPrivate) return [];
-  const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
-  return hosts.flat().map((host) => addressAt(state, app, host));
+  const hosts = [exactDomainsOf(state, app), defaultHost(state, app) ?? []].flat();
+  return withPrimaryFirst(hosts, settingsIn(state, app)).map((host) => addressAt(state, app, host));
 }
 
 /** Where visitors reach the app. One without a web process has no address. */
@@ -43,7 +45,7 @@ export function describeAddresses(state: State, app: string): string[] {
 
 /** What `${{KEY.url}}` stands for. */
 export function mainAddressOf(state: State, { name }: { readonly name: string }): string {
-  const domains = state.domains.flatMap((own) => (own.app === name ? own.domain : []));
+  const domains = exactDomainsOf(state, name);
   const host = settingsIn(state, name).primaryDomain ?? findSiteHost(name, domains) ?? defaultHost(state, name) ?? name;
   return addressAt(state, name, host);
 }

@@ -5,6 +5,7 @@ import { readState, type State } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Input } from '../../protocol';
 import { waitForRouters } from '../router/waitForRouters';
+import { addCertificate, removeCertificate } from './installedCalls';
 import { findEndangered } from './schedule';
 import { storeAccount, storeOff } from './store';
 import { newAccountKey, register, thumbprintOf, readTerms } from './uacme';
@@ -48,4 +49,6 @@ export const HTTPS_HANDLERS = {
   readTerms: async (_, stream, { directory }) => ({ url: await readTerms(directory, stream.signal) }),
   enableHttps: ({ peers }, stream, input) => enableHttps(peers, input, stream.signal),
   disableHttps: ({ peers }) => disableHttps(peers),
+  addCertificate: (agent, _, input) => addCertificate(agent, input),
+  removeCertificate: (agent, _, input) => removeCertificate(agent, input),
 } satisfies Partial<Handlers>;

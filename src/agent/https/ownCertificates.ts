@@ -1,11 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { ClusterView } from '../cluster/clusterView';
+import { installedName } from '../cluster/installedRecord';
+import type { State } from '../cluster/state';
 import { certificateCheck } from '../router/haproxyConfig';
 import type { ServedCertificate, Tls } from '../router/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER, listFolder } from '../system/files';
 import { runProgram } from '../system/program';
-import { Changes, log, SECOND } from '../system/timing';
+import { Changes, log, MINUTE, SECOND } from '../system/timing';
+import { installedFor, namesOfApp } from './installed';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 import { placeholderFor, writePlaceholder } from './placeholder';
@@ -52,6 +55,25 @@ async function removeOthers(folder: string, domains: readonly string[]): Promise
     if (!kept.has(`${folder}/${name}`)) await rm(`${folder}/${name}`, { force: true });
 }
 
+interface Wanted {
+  readonly id: string;
+  /** The name of the config that has it, if the owner has installed it. */
+  readonly config?: string;
+  /** Since when the domain has been served with certificates. */
+  readonly since: number;
+}
+
+/** The owner's certificate comes first. An ordered one takes over just before that expires, so that there is no gap. */
+function findWanted(state: State, domain: string): Wanted | undefined {
+  const own = installedFor(state, domain);
+  const { issued } = recordOf(state, domain);
+  const onSince = activeAccount(state)?.onSince;
+  const ordered = issued && { id: issued.id, since: Math.max(issued.since, onSince ?? 0) };
+  if (own === undefined || (ordered !== undefined && onSince !== undefined && own.expiresAt < Date.now() + MINUTE))
+    return ordered;
+  return { id: own.id, config: installedName(own), since: own.since };
+}
+
 /** This node's copies of the certificates. A copy is replaced only by one that has passed the check. */
 export class OwnCertificates {
   readonly hints = new Changes();
@@ -67,17 +89,18 @@ export class OwnCertificates {
     this.#onChange = onChange;
   }
 
-  /** What the router serves for these hosts. Undefined: HTTPS is off. */
+  /** What the router serves for these hosts and wildcards. While HTTPS is off, those are only the owner's certificates. */
   plan(hosts: readonly string[]): Tls | undefined {
     const { state } = this.#view.known;
     const account = activeAccount(state);
-    if (account === undefined) return undefined;
     const certificates = hosts.flatMap((host): ServedCertificate[] => {
       const held = this.#held.get(host);
-      const { issued, needsPlaceholder, hasPlainProxy = false } = recordOf(state, host);
-      if (held === undefined || issued === undefined || held.expiresAt <= Date.now())
+      const wanted = findWanted(state, host);
+      if (account === undefined && wanted?.config === undefined) return [];
+      const { needsPlaceholder, hasPlainProxy = false } = recordOf(state, host);
+      if (held === undefined || wanted === undefined || held.expiresAt <= Date.now())
         return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
-      const redirectFrom = Math.max(issued.since, account.onSince ?? 0) + SPREAD_MS;
+      const redirectFrom = wanted.since + SPREAD_MS;
       return [
         {
           host,
@@ -89,18 +112,27 @@ export class OwnCertificates {
         },
       ];
     });
-    return { thumbprint: account.thumbprint, certificates };
+    return account === undefined && certificates.length === 0
+      ? undefined
+      : { thumbprint: account?.thumbprint, certificates };
   }
 
   /** `inUse`: the hosts whose files the running router's configuration names. Undefined: not known yet. */
   async sync(inUse: () => readonly string[] | undefined): Promise<void> {
-    const wanted = (this.#view.known.state.certificates ?? []).flatMap(({ domain, issued }) =>
-      issued === undefined ? [] : { domain, id: issued.id },
-    );
+    const { state } = this.#view.known;
+    const { certificates = [], installed = [] } = state;
+    const named = [
+      ...certificates.map(({ domain }) => domain),
+      ...installed.flatMap(({ app }) => namesOfApp(state, app)),
+    ];
+    const wanted = [...new Set(named)].flatMap((domain) => {
+      const found = findWanted(state, domain);
+      return found === undefined ? [] : { ...found, domain };
+    });
     const domains = wanted.map(({ domain }) => domain);
     for (const domain of this.#held.keys()) if (!domains.includes(domain)) this.#held.delete(domain);
-    for (const { domain, id } of wanted) {
-      if (this.#held.get(domain)?.id !== id && !this.lost.has(id)) await this.#fetch(domain, id);
+    for (const { domain, id, config } of wanted) {
+      if (this.#held.get(domain)?.id !== id && !this.lost.has(id)) await this.#fetch(domain, id, config);
       const pem = this.#held.get(domain)?.pem;
       if (pem === undefined) continue;
       await ensureFile(fileIn(SERVED, domain), pem);
@@ -120,13 +152,15 @@ export class OwnCertificates {
     this.#onChange();
   }
 
-  async #fetch(domain: string, id: string): Promise<void> {
+  async #fetch(domain: string, id: string, config: string | undefined): Promise<void> {
     // An earlier certificate is better than none.
     const saved = this.#held.has(domain) ? undefined : await readIfPresent(fileIn(SAVED, domain));
     if (saved !== undefined && (await this.#take(domain, saved)) && idOf(saved) === id) return;
     if (!this.#view.hasQuorum) return;
-    const pem = await readPem(id);
+    const pem = await readPem(id, config);
     if (pem !== undefined && (await this.#take(domain, pem))) return;
+    // The owner has just removed it, and may add it again.
+    if (pem === undefined && config !== undefined) return;
     log(`The stored certificate of ${domain} is missing or damaged.`);
     this.lost.add(id);
   }

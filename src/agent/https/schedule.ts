@@ -1,9 +1,11 @@
 /** When a domain's certificate is ordered, and what the user is told meanwhile. */
 import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/apps/https';
+import { isWildcard } from '../../core/model/apps/wildcards';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/state';
 import type { Certificate } from '../../protocol/https';
 import { MINUTE, DAY } from '../system/timing';
+import { describeExpiry, installedFor } from './installed';
 
 /** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
 const PAUSES = [1, 5, 15, 45, 120] as const;
@@ -15,7 +17,9 @@ export const ORDER_MS = 3 * MINUTE;
 /** All users of these services share one quota at Let's Encrypt. */
 export const hasSharedQuota = (domain: string): boolean => /\.(sslip|nip)\.io$/.test(domain);
 
-export const canBeCertified = (domain: string): boolean => domain.includes('.') && !domain.endsWith('.localhost');
+/** For a wildcard, an authority asks for a DNS record, which the cluster can't write. */
+export const canBeCertified = (domain: string): boolean =>
+  domain.includes('.') && !domain.endsWith('.localhost') && !isWildcard(domain);
 
 /** Undefined while HTTPS is off. */
 export const activeAccount = ({ https }: State): HttpsRecord | undefined =>
@@ -62,7 +66,7 @@ export function findEndangered({ certificates = [] }: State, directory: string, 
 export const isForgettable = ({ tries }: CertificateRecord, now: number): boolean =>
   tries === undefined || now > Math.max(tries.lastAt + 60 * MINUTE, tries.notBefore ?? 0);
 
-export function describeCertificate(state: State, domain: string, now: number): Certificate {
+function describeOrdered(state: State, domain: string, now: number): Certificate {
   const named = { domain, hasSharedQuota: hasSharedQuota(domain) };
   const account = activeAccount(state);
   if (!canBeCertified(domain)) return { ...named, state: 'impossible' };
@@ -75,6 +79,17 @@ export function describeCertificate(state: State, domain: string, now: number): 
   if (nextTryAt <= now && unresolved !== undefined) return { ...known, state: 'unresolved', problem: unresolved };
   if (problem !== undefined) return { ...known, state: 'failed', problem, nextTryAt };
   return { ...known, state: 'expiresAt' in known ? 'issued' : 'ordering' };
+}
+
+export function describeCertificate(state: State, domain: string, now: number): Certificate {
+  const own = installedFor(state, domain);
+  const ordered = describeOrdered(state, domain, now);
+  if (own === undefined) return ordered;
+  const expiry = describeExpiry(own, now);
+  const problem = expiry && `Your certificate ${expiry}. Add a new one.`;
+  if (own.expiresAt > now)
+    return { domain, hasSharedQuota: false, state: 'issued', isOwn: true, expiresAt: own.expiresAt, problem };
+  return ordered.expiresAt === undefined ? { ...ordered, isOwn: true, problem } : ordered;
 }
 
 /** Where visitors find the app that has this name. */

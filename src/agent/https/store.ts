@@ -39,9 +39,9 @@ export const removeCertificateRecord = (domain: string): Promise<void> =>
 
 export const storePem = (pem: string): Promise<boolean> => create(pemName(idOf(pem)), { [PEM_LABEL]: '' }, pem);
 
-/** Undefined if it is gone or damaged. */
-export async function readPem(id: string): Promise<string | undefined> {
-  const config = await readConfig(pemName(id)).catch(ignoreMissing);
+/** Undefined if it is gone or damaged. `name` is that of its config. */
+export async function readPem(id: string, name = pemName(id)): Promise<string | undefined> {
+  const config = await readConfig(name).catch(ignoreMissing);
   const pem = v.safeParse(
     v.pipe(v.string(), v.parseJson(), v.string()),
     Buffer.from(config?.Spec.Data ?? '', 'base64').toString(),

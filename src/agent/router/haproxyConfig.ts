@@ -22,6 +22,17 @@ import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 import { PATH_MAP, pathMap, pathRules, STRIP_MAP, stripMap } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
 import { PROCESS_MAP, processMap } from './processMap';
+import {
+  CERTIFICATE_MAP,
+  certificateList,
+  certificateMap,
+  IS_BY_WILDCARD,
+  matchHost,
+  REFUSE_MISDIRECTED,
+  WILDCARD_MAP,
+  wildcardMap,
+  wildcardRules,
+} from './wildcardRules';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
@@ -152,26 +163,34 @@ const redirect = (origin: string, condition: string): string =>
   `  http-request return status 308 hdr location "${origin}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if ${condition} !plain`;
 
 /** These come before any redirect, and read the headers before `forwardedRules` replace them. */
-const EARLY_TLS_RULES = `  ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
+const EARLY_TLS_RULES = `${REFUSE_MISDIRECTED}
   acl https req.hdr(x-forwarded-proto) -m str https
   # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
 ${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\n')}
   http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if { req.hdr(x-forwarded-proto) -m found } proxied
   acl https var(txn.proxyProto) -m str https`;
 
+const answerChallenge = (thumbprint: string): string =>
+  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_beg ${CHALLENGE_PATH} } { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`;
+
 const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
-  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_beg ${CHALLENGE_PATH} } { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
+  ...(thumbprint === undefined ? [] : [answerChallenge(thumbprint)]),
   ...certificates
     .filter((each) => each.hasPlainProxy !== true)
-    .map((each) =>
-      redirect(`https://${each.host}`, `{ var(txn.host) -m str ${each.host} } !https ${whileValid(each)}`),
-    ),
+    .map((each) => {
+      const { name, condition } = matchHost(each.host);
+      return redirect(`https://${name}`, `${condition} !https ${whileValid(each)}`);
+    }),
 ];
 
 /** A visitor who came by the router's HTTPS stays until the primary domain has a certificate too. */
-function primaryDomainRules({ app, hosts, settings: { primaryDomain } }: Route, tls: Tls | undefined): string[] {
+function primaryDomainRules(
+  { app, hosts, wildcards, settings: { primaryDomain } }: Route,
+  tls: Tls | undefined,
+): string[] {
   if (primaryDomain === null || !hosts.includes(primaryDomain)) return [];
-  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${localHost(app)} }`;
+  const isExact = wildcards === undefined ? '' : ` !${IS_BY_WILDCARD}`;
+  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${localHost(app)} }${isExact}`;
   const certificate = tls?.certificates.find(({ host }) => host === primaryDomain);
   const origin = `%[req.hdr(x-forwarded-proto)]://${primaryDomain}`;
   return [
@@ -199,6 +218,7 @@ function haproxyConfig(
 ): string {
   return [
     fixedPart(address),
+    ...wildcardRules(routes),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
     ...(tls === undefined ? [] : [EARLY_TLS_RULES]),
     ...forwardedRules(trustedProxies, hasFront),
@@ -219,9 +239,11 @@ const table = (rows: Iterable<readonly string[]>): string => [...rows].map((row)
 /** The text of each file that HAProxy reads, by its path. */
 export const haproxyFiles = (address: string, routing: Routing): Map<string, string> =>
   new Map([
-    [CERTIFICATE_LIST, table(routing.tls?.certificates.map(({ file, host }) => [file, host]) ?? [])],
+    [CERTIFICATE_LIST, table(certificateList(routing.tls?.certificates ?? []))],
+    [CERTIFICATE_MAP, table(certificateMap(routing.tls?.certificates ?? []))],
     [TRUSTED_LIST, table(routing.trustedProxies?.map((network) => [network]) ?? [])],
     [HOST_MAP, table(hostMap(routing))],
+    [WILDCARD_MAP, table(wildcardMap(routing.routes))],
     [INTERNAL_MAP, table(internalMap(routing))],
     [PATH_MAP, table(pathMap(routing.routes))],
     [STRIP_MAP, table(stripMap(routing.routes))],

@@ -1,4 +1,5 @@
 import type { AppSettings } from '../../core/model/apps/appSettings';
+import { isWildcard, parentOf, withoutWildcards } from '../../core/model/apps/wildcards';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';
@@ -16,6 +17,8 @@ export interface Route {
   readonly app: string;
   /** The names under which visitors reach it. A private app has none. */
   readonly hosts: readonly string[];
+  /** Each leads its subdomains to the app, unless some app has such a name among its `hosts`. */
+  readonly wildcards?: readonly string[];
   /** The rotation. */
   readonly servers: readonly Server[];
   /** Processes of other releases. They are asked only for what the rotation lacks, such as the files of their pages. */
@@ -24,6 +27,8 @@ export interface Route {
 }
 
 export const allProcesses = ({ servers, spares }: Route): Server[] => [...servers, ...spares];
+
+export const allNames = ({ hosts, wildcards = [] }: Route): string[] => [...hosts, ...wildcards];
 
 /** Agents compare this text to learn whether a router has a change. Without the newer settings, it is that of version 0.3.0. */
 export const routedSettings = (settings: AppSettings): string =>
@@ -36,6 +41,7 @@ export const routedSettings = (settings: AppSettings): string =>
   });
 
 export interface ServedCertificate {
+  /** It may be a wildcard. */
   readonly host: string;
   /** Changes with the file's content. */
   readonly id: string;
@@ -48,8 +54,8 @@ export interface ServedCertificate {
 }
 
 export interface Tls {
-  /** The thumbprint of the account's key. With it a router answers any challenge of the certificate authority. */
-  readonly thumbprint: string;
+  /** The thumbprint of the account's key. With it a router answers any challenge of the certificate authority. Absent: it has only the owner's certificates. */
+  readonly thumbprint?: string | undefined;
   readonly certificates: readonly ServedCertificate[];
 }
 
@@ -59,7 +65,7 @@ export interface Routing {
   readonly trustedProxies?: readonly string[] | undefined;
   /** The cluster is on the user's computer, where a proxy takes the requests and says which came over HTTPS. */
   readonly hasFront?: boolean;
-  /** Absent: HTTPS is off. */
+  /** Absent: HTTPS is off, and the owner has installed no certificate. */
   readonly tls?: Tls | undefined;
 }
 
@@ -96,13 +102,15 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
     const spares = healthy.filter(
       (each) => each.health !== 'failing' && current.every(({ version }) => version !== each.version),
     );
-    // After a change of the cluster's domain, an own domain can be another app's default host.
-    const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
-    const hosts = [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat();
+    // After a change of the cluster's domain, an own domain can be another app's default host, and a wildcard can cover them all.
+    const domains = state.domains.flatMap(({ app, domain }) => (app === name && !defaults.has(domain) ? domain : []));
+    const hosts = [defaultHost(state, name) ?? [], withoutWildcards(domains)].flat();
+    const wildcards = domains.filter((domain) => isWildcard(domain) && parentOf(domain) !== state.cluster?.domain);
     return {
       app: name,
       settings: settingsForRouters({ settings, pause }),
       hosts: settings?.isPrivate === true ? [] : hosts,
+      ...(wildcards.length > 0 && settings?.isPrivate !== true && { wildcards }),
       servers: toServers(current),
       spares: toServers(spares),
     };

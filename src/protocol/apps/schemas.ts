@@ -10,11 +10,20 @@ import {
 import { AppWarning } from '../checks';
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';
-import { commandLineProblem, commandProblem, configKeyProblem, domainProblem, networkProblem } from '../rules';
+import {
+  appDomainProblem,
+  commandLineProblem,
+  commandProblem,
+  configKeyProblem,
+  domainProblem,
+  networkProblem,
+} from '../rules';
 import { AppName, validatedText } from '../schemas';
 import { FolderStatus } from '../folders';
 
 export const Domain = validatedText(domainProblem);
+/** It may be a wildcard. */
+export const AppDomain = validatedText(appDomainProblem);
 export const Command = validatedText(commandProblem);
 
 const AppPath = v.object({
@@ -100,7 +109,7 @@ export const App = v.object({
   /** The wanted number for every type of the current release. Empty before the first deploy. */
   scale: v.record(v.string(), v.number()),
   processes: v.array(Process),
-  /** The domains that were added to the app, which excludes APP.domain. */
+  /** The domains that were added to the app, which excludes APP.domain. The primary one is first. */
   domains: v.array(v.string()),
   /** One for APP.domain and for each of its own. Absent at an agent without HTTPS. */
   certificates: v.optional(v.array(Certificate)),

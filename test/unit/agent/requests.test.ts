@@ -34,7 +34,17 @@ describe('A request to the agent', () => {
       assert.throws(() => parseRequest(line, STREAMS), { code: 'invalidInput', message: /^A (?!.*secret)/ });
     });
 
-  for (const domain of ['a.test }', 'a.test\nbind :22', '-m', '*.a.test', 'a..test', '10.0.0.1'])
+  for (const domain of [
+    'a.test }',
+    'a.test\nbind :22',
+    '-m',
+    '*.test',
+    'a*.a.test',
+    '*.*.a.test',
+    '*.a.test }',
+    'a..test',
+    '10.0.0.1',
+  ])
     it(`is refused for the domain ${JSON.stringify(domain)}`, () => {
       assert.throws(() => parseRequest(encodeRequest('addDomain', { app: 'shop', domain }), CALLS), {
         code: 'invalidInput',

@@ -1,5 +1,6 @@
 import { internalHost } from '../../../core/model/cluster/names';
 import { settingsOf, type AppRecord } from '../../cluster/appRecord';
+import { exactDomainsOf } from '../../cluster/domainRecord';
 import { defaultHost } from '../../router/routes';
 import type { Agent } from '../agent';
 import { serviceTargets } from '../containers/services';
@@ -14,7 +15,7 @@ const webGeneration = (app: AppRecord): string | undefined =>
 export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): AppRecord {
   if (webGeneration(app) === webGeneration(old)) return app;
   const { state } = agent.view.known;
-  const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
+  const own = exactDomainsOf(state, app.name).sort();
   const { isPrivate, primaryDomain } = settingsOf(app);
   return {
     ...app,

@@ -4,12 +4,13 @@ import { splitCommand } from '../../../core/model/apps/appSettings';
 import { internalHost } from '../../../core/model/cluster/names';
 import { defaultHost } from '../../router/routes';
 import type { AppRecord } from '../../cluster/appRecord';
+import { exactDomainsOf } from '../../cluster/domainRecord';
 import type { State } from '../../cluster/state';
 
 const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
   settings?.isPrivate === true
     ? [internalHost(name)]
-    : [state.domains.flatMap(({ app, domain }) => (app === name ? domain : [])), defaultHost(state, name) ?? []].flat();
+    : [exactDomainsOf(state, name), defaultHost(state, name) ?? []].flat();
 
 export function factsOf(state: State, app: AppRecord): AppFacts {
   const commands = new Map(app.settings?.commands?.map(splitCommand));

@@ -1,3 +1,4 @@
+import { domainToASCII } from 'node:url';
 import { invalidInput } from '../errors';
 import { joinNames, cleanText } from '../format';
 
@@ -58,13 +59,15 @@ export function suggestAppName(rules: AppRules, text: string): string | undefine
   return rules.appNameProblem(name) === undefined ? name : undefined;
 }
 
-/** `https://WWW.Example.com/` means www.example.com. */
-export const cleanDomain = (given: string): string =>
-  cleanText(given)
+/** `https://WWW.Example.com/` means www.example.com, and `bäckerei.example` the `xn--` form that browsers send. */
+export function cleanDomain(given: string): string {
+  const domain = cleanText(given)
     .replace(/^[a-z]+:\/+/i, '')
-    .replace(/\/+$/, '')
-    .replace(/\.$/, '')
-    .toLowerCase();
+    .replace(/\/+$/, '');
+  // The conversion would drop a path, and decode escapes.
+  const isInternational = /\P{ASCII}/u.test(domain) && /^[\P{ASCII}\w.*-]+$/u.test(domain);
+  return ((isInternational && domainToASCII(domain)) || domain).replace(/\.$/, '').toLowerCase();
+}
 
 export const processCountProblem = (text: string): string | undefined =>
   /^\d{1,3}$/.test(text.trim()) && Number(text) <= MAX_PROCESSES

@@ -2,7 +2,7 @@
 export interface Certificate {
   readonly domain: string;
   /**
-   * `off`: the terms are not accepted. `impossible`: the name exists on one computer only. `unresolved`: it does not lead to the
+   * `off`: the terms are not accepted. `impossible`: the name exists on one computer only, or is a wildcard. `unresolved`: it does not lead to the
    * cluster. `givenUp`: an agent of protocol 9 does not try again. The last three of the list may also describe a renewal.
    */
   readonly state: 'off' | 'impossible' | 'ordering' | 'issued' | 'unresolved' | 'failed' | 'givenUp';
@@ -12,7 +12,19 @@ export interface Certificate {
   readonly nextTryAt?: number | undefined;
   /** It is a name of sslip.io or nip.io. */
   readonly hasSharedQuota: boolean;
+  /** The owner has installed it. It has a `problem` from 30 days before it expires. */
+  readonly isOwn?: boolean | undefined;
 }
+
+/** Such as 2027-03-01, in UTC. */
+export const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);
+
+export const MAX_BUNDLE_BYTES = 32_000;
+
+export const bundleSizeProblem = ({ length }: { readonly length: number }): string | undefined =>
+  length > MAX_BUNDLE_BYTES
+    ? `A certificate with its chain and key may have at most ${MAX_BUNDLE_BYTES} bytes. Leave out all else.`
+    : undefined;
 
 export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 

@@ -1,0 +1,121 @@
+/** Adds and removes the owner's certificates. */
+import { dayOf } from '../../core/model/apps/https';
+import { covers, isWildcard } from '../../core/model/apps/wildcards';
+import { hasLocalHttps } from '../../core/model/cluster/names';
+import { joinNames } from '../../core/model/format';
+import type { Input, Result } from '../../protocol';
+import type { Agent } from '../apps/agent';
+import { noSuchApp } from '../cluster/appRecord';
+import { installedName, InstalledRecord } from '../cluster/installedRecord';
+import { create, RECORD, update } from '../cluster/recordStore';
+import { readState, type State } from '../cluster/state';
+import { requireAgents } from '../cluster/versions';
+import { removeFromDocker } from '../docker/api';
+import { AgentError } from '../errors';
+import { waitForRouters } from '../router/waitForRouters';
+import { readIfPresent } from '../system/files';
+import { readBundle } from './bundle';
+import { domainsServedBy, installedFor, namesOfApp } from './installed';
+import { checkPem } from './ownCertificates';
+import { activeAccount, describeCertificate } from './schedule';
+import { idOf } from './store';
+
+const ROOTS_FILE = '/etc/ssl/certs/ca-certificates.crt';
+/** Every node reads their records every few seconds. */
+const MAX_OF_APP = 20;
+
+const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
+
+export const installedOf = ({ installed = [] }: State, app: string): InstalledRecord[] =>
+  installed.filter((record) => record.app === app);
+
+async function removeAll(records: readonly InstalledRecord[]): Promise<void> {
+  for (const record of records) await removeFromDocker(`/configs/${installedName(record)}`);
+}
+
+export const removeInstalledOf = async (app: string): Promise<void> => removeAll(installedOf(await readState(), app));
+
+/** Call it after a change of the app's domains or certificates, so that no key stays without a use. */
+export async function removeUnusedInstalled(app: string): Promise<void> {
+  const state = await readState();
+  await removeAll(installedOf(state, app).filter((record) => domainsServedBy(state, record).length === 0));
+}
+
+export async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
+  const name = installedName(record);
+  if (!(await create(name, { [RECORD]: JSON.stringify(record) }, pem)))
+    await update(name, InstalledRecord, (old) => ({ ...old, addedAt: record.addedAt }));
+}
+
+export async function addCertificate(
+  agent: Agent,
+  { app, pem: text }: Input<'addCertificate'>,
+): Promise<Result<'addCertificate'>> {
+  requireAgents(agent, 10, 'A certificate of your own');
+  const state = await readState();
+  const owner = state.apps.find(({ name }) => name === app);
+  if (owner === undefined) throw noSuchApp(app);
+  if (hasLocalHttps(state.cluster?.domain))
+    throw refusal("A cluster on this computer makes its own certificates, and can't serve another one.");
+  const time = Date.now();
+  const { pem, names, expiresAt, isTrusted } = readBundle(text, (await readIfPresent(ROOTS_FILE)) ?? '', time);
+  const all = namesOfApp(state, app);
+  const domains = all.filter((domain) => names.some((name) => covers(name, domain)));
+  const [first] = domains;
+  if (first === undefined)
+    throw refusal(
+      `The certificate is for ${joinNames(names) || 'no domain'}, but ${app} has ${joinNames(all) || 'no domain'}. Run Add Domain first.`,
+    );
+  if ((await checkPem(first, pem)) === undefined)
+    throw refusal(
+      "The routers can't use the certificate. Get one with SHA-256 and a key of at least 2,048 bits for RSA.",
+    );
+  const staying = installedOf(state, app).filter((old) =>
+    domainsServedBy(state, old).some((each) => !domains.includes(each)),
+  );
+  if (staying.length >= MAX_OF_APP)
+    throw refusal(`${app} has ${MAX_OF_APP} certificates of your own, which is the limit. Remove one first.`);
+  const id = idOf(pem);
+  const hasGap = domains.some((domain) => describeCertificate(state, domain, time).expiresAt === undefined);
+  // The clock of the node that has added an earlier one may be ahead.
+  const addedAt = Math.max(time, ...installedOf(state, app).map((old) => old.addedAt + 1));
+  await storeInstalled(
+    { kind: 'installedCertificate', app, id, names, addedAt, since: hasGap ? time : 0, expiresAt },
+    pem,
+  );
+  await removeUnusedInstalled(app);
+  if (owner.settings?.isPrivate !== true)
+    await waitForRouters(agent.peers, app, ({ certificates }) => certificates?.includes(id) === true);
+  return {
+    message: `Installed the certificate for ${joinNames(domains)}. It expires on ${dayOf(expiresAt)}, and the cluster can't renew it.`,
+    warning: isTrusted
+      ? undefined
+      : 'No public authority has issued the certificate, so browsers reject it unless they have its root.',
+  };
+}
+
+export async function removeCertificate(
+  { peers }: Agent,
+  { app, domain }: Input<'removeCertificate'>,
+): Promise<Result<'removeCertificate'>> {
+  const state = await readState();
+  const removed = installedOf(state, app).filter(
+    ({ names }) => domain === undefined || names.some((name) => covers(name, domain)),
+  );
+  if (removed.length === 0)
+    return { message: `${app} has no certificate of your own${domain === undefined ? '' : ` for ${domain}`}.` };
+  await removeAll(removed);
+  await waitForRouters(peers, app, ({ certificates = [] }) => !removed.some(({ id }) => certificates.includes(id)));
+  const domains = removed.flatMap((record) => domainsServedBy(state, record));
+  const after = { ...state, installed: state.installed?.filter((record) => !removed.includes(record)) };
+  const plain = domains.filter(
+    (each) => installedFor(after, each) === undefined && (isWildcard(each) || activeAccount(state) === undefined),
+  );
+  return {
+    message: `Removed your certificate for ${joinNames(domains) || app}.`,
+    warning:
+      plain.length === 0
+        ? undefined
+        : `The cluster orders no certificate for ${joinNames(plain)}, so visitors get only HTTP there.`,
+  };
+}

@@ -39,7 +39,7 @@ const clusterBackups = [
 ];
 const FOUND = [
   { name: 'blog', state: 'exists', domains: [], databases: [], notes: ['A note on blog.'] },
-  { name: 'shop', state: 'new', domains: [], databases: [], notes: ['The Redis of shop starts empty.'] },
+  { name: 'shop', state: 'new', domains: [], databases: [], redis: { hasSnapshot: true }, notes: ['A note on shop.'] },
 ];
 
 describe('The commands for backups and sizes', () => {
@@ -302,7 +302,7 @@ describe('The commands for backups and sizes', () => {
     assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: false }]);
     assert.match(
       shown[3]?.text ?? '',
-      /Restore shop of old from .* into deis.*Redis of shop starts empty.*back: gone/s,
+      /Restore shop of old from .* into deis.*Redis of shop .* may run again.*A note on shop.*back: gone/s,
     );
     assert.match(report, /status 200.*shop\.example\.com\. \d+ IN A 203\.0\.113\.9.*run \*\*End Pause/s);
     assert.ok(report.includes('- \\[a\\]\\(b\\) \\# c'), report);

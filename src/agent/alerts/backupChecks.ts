@@ -3,6 +3,7 @@ import {
   describeShrinkage,
   findBackupTrouble,
   findWithoutRoom,
+  listTested,
   warnOfRoom,
   type BackupStatus,
   type DatabaseBackups,
@@ -81,7 +82,7 @@ export function checkBackups(agent: Agent): Check[] {
     checkLastBackup(status, state.alerts?.maintainedAt),
     checkExpiry(status),
     checkRoom(status, outgrowing !== undefined || state.databaseServer === undefined),
-    ...databases.flatMap(checkTest),
+    ...listTested(status).flatMap(checkTest),
     ...databases.map(checkSize),
   ];
 }

@@ -32,7 +32,7 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
   }),
   restoreTest: (name) => ({
     ended: `The backup of ${name} can be restored again.`,
-    removed: `The database ${name}, whose restore test had failed, is no longer backed up.`,
+    removed: `The backups of ${name}, whose restore test had failed, have ended.`,
   }),
   restoreGaps: (name) => ({
     ended: `The backup of ${name} is restored completely again.`,

@@ -3,6 +3,7 @@ import type { Agent } from './agent';
 import { createAppRecord, ignoreMissingApp, noSuchApp, removeAppRecord, updateApp } from '../cluster/appRecord';
 import { storeClusterDomain } from '../cluster/clusterRecord';
 import { claimDomain, releaseDomain } from '../cluster/domainRecord';
+import { updateStore } from '../cluster/redisRecord';
 import { removeUnusedReleases } from '../cluster/releaseRecord';
 import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
@@ -30,12 +31,14 @@ export async function createApp(agent: Agent, app: string, signal: AbortSignal):
 }
 
 export async function destroyApp(agent: Agent, app: string, signal: AbortSignal): Promise<void> {
-  await withLock(agent, { app, what: 'destroy', signal }, async () => {
+  await withLock(agent, { app, what: 'destroy', signal }, async (_, { pause, redis }) => {
     await removePathsTo(agent, app, signal);
     // If this is cut off, the leader starts the processes again, and the app can be destroyed once more.
     await removeServices(app);
-    for (const { domain, app: owner } of (await readState()).domains)
-      if (owner === app) await releaseDomain(domain, app);
+    const state = await readState();
+    for (const { domain, app: owner } of state.domains) if (owner === app) await releaseDomain(domain, app);
+    const store = redis && state.redis?.stores.find((each) => each.app === app);
+    if (store !== undefined) await updateStore(store.id, (each) => ({ ...each, wasPaused: pause !== undefined }));
     await removeAppRecord(app);
   }).catch(ignoreMissingApp);
   await removeUnusedReleases(app);

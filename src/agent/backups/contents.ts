@@ -1,5 +1,6 @@
 /** What a backup of the apps holds. It is a format of the bucket, which later versions must go on reading. */
 import * as v from 'valibot';
+import { formatSize } from '../../core/model/format';
 import { URL_SCHEMES } from '../../core/model/data/database';
 import { redisMemoryProblem } from '../../core/model/data/redis';
 import { folderPathProblem } from '../../core/model/data/folders';
@@ -15,11 +16,14 @@ import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
 import { TableHashes } from '../../protocol/deploy/tables';
+import type { Repository } from './repository';
 
 /** The paths on the node are also those in the snapshot. The file has secrets, so it is written only to memory. */
 export const CONTENTS_FILE = '/run/deis/backup/cluster.json';
 export const BLOBS_FOLDER = `${REGISTRY_FOLDER}/deis-backup`;
 export const blobFile = (digest: string): string => `${BLOBS_FOLDER}/${digest.replace('sha256:', '')}`;
+/** It is in that folder because restic would never expire the earlier snapshots if the list of paths changed. */
+export const keysFile = (app: string): string => `${BLOBS_FOLDER}/${app}.rdb`;
 export const MAX_CONTENTS_BYTES = 16 * 2 ** 20;
 
 const Scale = v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes));
@@ -49,6 +53,8 @@ const SavedApp = v.object({
         v.check((megabytes) => redisMemoryProblem(megabytes) === undefined),
       ),
       isCache: v.boolean(),
+      /** The backup has its `keysFile`. Agents before version 10 saved none. */
+      hasSnapshot: v.optional(v.boolean()),
     }),
   ),
   /** The bucket of the backups is not written out, because its address and key may be others at the restore. */
@@ -89,4 +95,18 @@ export function parseContents(json: string): Contents {
       ? 'A newer version has taken this backup. Update the extension, then run Update Nodes.'
       : `The description of the apps is not valid at ${field}. Choose another backup.`,
   );
+}
+
+export async function readContents(repository: Repository, id: string): Promise<Contents> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of repository.readFile(id, CONTENTS_FILE)) {
+    chunks.push(chunk);
+    if ((bytes += chunk.length) > MAX_CONTENTS_BYTES)
+      throw new AgentError(
+        'failed',
+        `The description of the apps exceeds the limit of ${formatSize(MAX_CONTENTS_BYTES)}. Choose another backup.`,
+      );
+  }
+  return parseContents(Buffer.concat(chunks).toString());
 }

@@ -120,8 +120,10 @@ export class Repository {
     return this.#list([`--tag=${TAG},${tag}`]);
   }
 
-  async listApps(): Promise<ClusterBackup[]> {
-    return (await this.#snapshots([`--tag=${APPS_TAG}`])).map(({ id, cluster, takenAt }) => ({ id, cluster, takenAt }));
+  /** Without `author`, those of all clusters. */
+  async listApps(author?: Author): Promise<ClusterBackup[]> {
+    const tags = author === undefined ? APPS_TAG : `${APPS_TAG},${author.tag}`;
+    return (await this.#snapshots([`--tag=${tags}`])).map(({ id, cluster, takenAt }) => ({ id, cluster, takenAt }));
   }
 
   async findNewest(app: string, { tag }: Author): Promise<Backup | undefined> {

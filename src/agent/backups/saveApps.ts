@@ -20,11 +20,13 @@ import {
   blobFile,
   BLOBS_FOLDER,
   CONTENTS_FILE,
+  keysFile,
   MAX_CONTENTS_BYTES,
   parseContents,
   type Contents,
   type SavedApp,
 } from './contents';
+import { saveKeys } from './redisKeys';
 import type { Repository } from './repository';
 
 const ImageConfig = v.pipe(v.string(), v.parseJson(), v.object({ architecture: v.string() }));
@@ -65,7 +67,7 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
       const id = databaseIdOf(name, further);
       return { id, lifetime: lifetimeOf(state, id), scheme: schemeOf(url) };
     }),
-    redis: store && { memoryMb: store.memoryMb, isCache: store.isCache },
+    redis: store && { memoryMb: store.memoryMb, isCache: store.isCache, hasSnapshot: !store.isCache },
     folder: describeFolder(state, app),
     copiedLogins: Object.entries(release.config).flatMap(([key, value]) =>
       passwords.some((password) => value.includes(password)) ? key : [],
@@ -111,8 +113,13 @@ async function removeStaged(): Promise<void> {
   for (const path of [CONTENTS_FILE, BLOBS_FOLDER]) await rm(path, { recursive: true, force: true });
 }
 
-export async function saveApps(repository: Repository, author: Author): Promise<void> {
-  const contents = await describeCluster(await readState());
+/** Resolves with whether the backup holds the keys of a Redis. */
+export async function saveApps(repository: Repository, author: Author, signal: AbortSignal): Promise<boolean> {
+  const state = await readState();
+  const contents = await describeCluster(state);
+  const stores = (state.redis?.stores ?? []).filter(({ app }) =>
+    contents.apps.some(({ name, redis }) => name === app && redis?.hasSnapshot === true),
+  );
   const json = JSON.stringify(contents);
   if (Buffer.byteLength(json) > MAX_CONTENTS_BYTES)
     throw new AgentError(
@@ -127,8 +134,10 @@ export async function saveApps(repository: Repository, author: Author): Promise<
     await mkdir(BLOBS_FOLDER, { mode: 0o700 });
     // Hard links take no room, and keep the files if the registry removes an image meanwhile.
     for (const digest of new Set(digests)) await link(storedBlobFile(digest), blobFile(digest));
+    for (const store of stores) await saveKeys(store, keysFile(store.app), signal);
     await replaceFile(CONTENTS_FILE, json, 0o600);
     await repository.backUpApps([CONTENTS_FILE, BLOBS_FOLDER], author);
+    return stores.length > 0;
   } finally {
     await removeStaged();
   }

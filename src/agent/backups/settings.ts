@@ -56,6 +56,7 @@ export function describeBackups({ backups }: State, outgrowing: string[] = []): 
     // Mostly it is the lock of an interrupted backup, which ends by itself.
     expiryProblem: expiry !== undefined && hasPassed(DAY, expiry.firstAt) ? expiry.problem : undefined,
     ...(outgrowing.length > 0 && { outgrowing }),
+    ...(apps?.hasRedis === true && { redis: { restoreTest: apps.restoreTest } }),
     databases: databases?.map(({ app, lastAt, problem, restoreTest, shrinkage }) => ({
       app,
       lastAt,

@@ -1,7 +1,7 @@
-/** The weekly restore test. It runs beside a standby, because commits don't wait for the slowest one. */
+/** The weekly restore test. It runs beside a standby, because commits don't wait for the slowest one, or without a database on the leader. */
 import { existsSync } from 'node:fs';
 import pLimit from 'p-limit';
-import type { RestoreTest } from '../../core/model/data/backups';
+import { ALL_REDIS, type RestoreTest } from '../../core/model/data/backups';
 import { formatSize } from '../../core/model/format';
 import type { Result } from '../../protocol';
 import type { BackupsRecord, History } from '../../protocol/backups';
@@ -10,8 +10,11 @@ import { readState } from '../cluster/state';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { log, MINUTE, DAY } from '../system/timing';
+import { hasDatabase } from '../database/primary';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { authorOf } from './author';
+import { removeLeftoverKeys } from './redisKeys';
+import { testRedis } from './redisTest';
 import { Repository } from './repository';
 import { testBackup } from './restoreTest';
 import { removeScratch, SCRATCH_FOLDER } from './scratchServer';
@@ -28,7 +31,7 @@ const oneAtATime = pLimit(1);
 
 /** A database without tables has proven little, and a new one is often tested before its first migration. */
 export function isTestDue({ lastAt, restoreTest }: Pick<History, 'lastAt' | 'restoreTest'>, time: number): boolean {
-  const isProven = (restoreTest?.tables ?? 0) > 0;
+  const isProven = (restoreTest?.tables ?? restoreTest?.keys ?? 0) > 0;
   return lastAt !== undefined && hasPassed(isProven ? 7 * DAY : DAY, restoreTest?.testedAt, time);
 }
 
@@ -86,6 +89,14 @@ async function testNewest({ settings, signal, report }: Run, app: string, hasRet
   return isUnread && !hasRetried ? await testNewest({ settings, signal, report }, app, true) : test;
 }
 
+/** The test takes no lock, so a second try rules out that the daily prune has moved the data meanwhile. */
+async function testNewestKeys({ settings, signal }: Run): Promise<RestoreTest> {
+  const author = authorOf(await readState(), settings.cluster);
+  const test = () => testRedis(new Repository(settings.bucket, signal), author, signal);
+  const first = await test();
+  return first.outcome === 'failed' ? await test() : first;
+}
+
 async function testEach(address: string, run: Run, histories: readonly History[]): Promise<Result<'testRestore'>> {
   const { settings } = run;
   const renew = () => updateSettings(settings, () => ({ tester: { address, renewedAt: Date.now() } }));
@@ -97,9 +108,10 @@ async function testEach(address: string, run: Run, histories: readonly History[]
       if ((await renew()) === undefined)
         throw new AgentError('interrupted', 'The backups have been stopped or moved meanwhile.');
       run.report(app);
-      const restoreTest = await testNewest(run, app);
+      const restoreTest = await (app === ALL_REDIS ? testNewestKeys(run) : testNewest(run, app));
       log(`Restore test of ${app}: ${restoreTest.outcome}.`);
-      await updateSettings(settings, ({ databases }) => ({
+      await updateSettings(settings, ({ databases, apps }) => ({
+        apps: apps && app === ALL_REDIS ? { ...apps, restoreTest } : apps,
         databases: databases?.map((each) =>
           each.app === app && each.lifetime === lifetime ? { ...each, restoreTest } : each,
         ),
@@ -114,17 +126,23 @@ async function testEach(address: string, run: Run, histories: readonly History[]
   return { tests };
 }
 
-const findDue = ({ databases = [] }: BackupsRecord): History[] =>
-  databases.filter((each) => isTestDue(each, Date.now()));
+const listSaved = ({ databases = [], apps }: BackupsRecord): History[] =>
+  [...databases, ...(apps?.hasRedis === true ? [{ ...apps, app: ALL_REDIS }] : [])].filter(
+    ({ lastAt }) => lastAt !== undefined,
+  );
+
+const findDue = (record: BackupsRecord): History[] => listSaved(record).filter((each) => isTestDue(each, Date.now()));
 
 export async function testRestoresWhenDue(agent: Agent): Promise<void> {
   const { address, view } = agent;
   if (isBusy(oneAtATime)) return;
   // The agent or its node has died during a test. systemd has ended the server with the agent.
   if (existsSync(SCRATCH_FOLDER)) await oneAtATime(() => removeScratch());
+  await removeLeftoverKeys();
   const { backups, turn } = view.known.state;
   if (backups === undefined || findDue(backups).length === 0 || claimantOf(backups) !== undefined) return;
-  if (!view.hasQuorum || turn?.address !== undefined || chooseStandby(agent) !== address) return;
+  const isChosen = hasDatabase(view.known.state) ? chooseStandby(agent) === address : view.isLeader;
+  if (!view.hasQuorum || turn?.address !== undefined || !isChosen) return;
   await oneAtATime(async () => {
     const tester = { address, renewedAt: Date.now() };
     const settings = await updateSettings(backups, (record) =>
@@ -141,7 +159,7 @@ export async function testRestore({ address, view }: Agent, stream: Stream): Pro
   if (isBusy(oneAtATime)) report('Waiting for the test that is running');
   const testAll = async (): Promise<Result<'testRestore'>> => {
     const settings = await readSettings();
-    const saved = settings.databases?.filter(({ lastAt }) => lastAt !== undefined) ?? [];
+    const saved = listSaved(settings);
     if (saved.length === 0) throw new AgentError('notFound', 'There is no backup to test yet. Run Back Up Now first.');
     return await testEach(address, { settings, signal: stream.signal, report }, saved);
   };

@@ -94,6 +94,8 @@ export const AppRecord = v.looseObject({
       stage: v.string(),
       /** What it has taken over from a destroyed app. */
       kept: v.optional(v.array(v.string())),
+      /** The id of the Redis that had no keys when the restore began to fill it. */
+      filledRedis: v.optional(v.string()),
     }),
   ),
   /** Present until the user says that the old cluster is gone. It has the scale, the names and the alerts of that cluster. */

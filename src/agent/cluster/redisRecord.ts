@@ -18,6 +18,8 @@ const Store = v.looseObject({
   secret: Word,
   memoryMb: integer(1, 2 ** 20),
   isCache: v.boolean(),
+  /** The last app that was destroyed under this name was paused after a restore, so it was a rehearsal. */
+  wasPaused: v.optional(v.boolean()),
   members: v.array(Address),
   /** New with each election by the agents. The servers and Sentinels of different generations can't log in to each other. */
   generation: Word,

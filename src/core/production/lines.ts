@@ -1,7 +1,7 @@
 /** Decides how far each line of "Ready for production" is. There is no I/O here. */
 import type { DnsReport } from '../dns/checkDns';
 import { isAutomaticDomain, type DnsChoice } from '../dns/appNames';
-import { findBackupTrouble, findWithoutRoom } from '../model/data/backups';
+import { findBackupTrouble, findWithoutRoom, listTested } from '../model/data/backups';
 import type { AccessKey } from '../model/cluster/access';
 import type { ProductionLine, ProductionStatus } from '../model/cluster/production';
 import { hasAccount } from '../model/machines/providers';
@@ -53,7 +53,7 @@ export const JUDGES = {
   backups({ cluster: { backups }, now }) {
     if (backups === undefined) return 'off';
     if (findBackupTrouble(backups, now) !== undefined) return 'failing';
-    if (backups.databases?.some(({ restoreTest }) => restoreTest?.outcome === 'failed')) return 'testFailed';
+    if (listTested(backups).some(({ restoreTest }) => restoreTest?.outcome === 'failed')) return 'testFailed';
     if (findWithoutRoom(backups).length > 0) return 'noRoom';
     return backups.includesApps === true ? 'done' : 'withoutApps';
   },

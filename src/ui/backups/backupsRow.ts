@@ -3,6 +3,7 @@ import {
   describeRestoreTest,
   describeShrinkage,
   findBackupTrouble,
+  listTested,
   warnOfRoom,
   type BackupStatus,
   type DatabaseBackups,
@@ -73,17 +74,18 @@ export function backupsRow(
         'Copies are not a backup: a row that is deleted by mistake is deleted on every node. Click to set up hourly backups to a bucket.',
       command: { command: 'deis.database.setUpBackups', title: 'Set Up Backups', arguments: [target] },
     });
-  const { url, lastAt, problem, expiryProblem, databases } = backups;
+  const { url, lastAt, problem, expiryProblem } = backups;
+  const databases = listTested(backups);
   const warnings = listWarnings(backups);
   const trouble =
     findBackupTrouble(backups, Date.now()) ??
     warnings[0]?.brief ??
     (expiryProblem === undefined ? undefined : 'not expiring');
   const state = isCurrent ? trouble : 'unknown';
-  const tests = (databases ?? []).flatMap(({ app, restoreTest }) => (restoreTest ? { app, ...restoreTest } : []));
+  const tests = databases.flatMap(({ app, restoreTest }) => (restoreTest ? { app, ...restoreTest } : []));
   const havePassed = tests.every(({ outcome }) => outcome === 'passed');
   const isWell = trouble === undefined && havePassed;
-  const tested = (databases?.length ?? 0) > 0 ? summarizeTests(tests) : undefined;
+  const tested = databases.length > 0 ? summarizeTests(tests) : undefined;
   // A problem comes first, because a narrow sidebar cuts off the end.
   const parts = [state, ...(havePassed ? [ago(lastAt), tested] : [tested, ago(lastAt)])];
   return new Row({
@@ -102,7 +104,7 @@ export function backupsRow(
       problem ?? BACKUP_SCHEDULE,
       expiryProblem,
       ...warnings.map(({ cause, advice }) => `${cause} ${advice}`),
-      ...(databases ?? []).map((database) => describeDatabase(database, problem === undefined)),
+      ...databases.map((database) => describeDatabase(database, problem === undefined)),
     ),
   });
 }

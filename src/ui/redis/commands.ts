@@ -142,7 +142,7 @@ const destroy = redisCommand({ verb: 'destroy', confirms: 'Destroying a Redis' }
   const redis = snapshotOf(found);
   const use = redis === undefined ? '' : ` (${describeRedisUse(redis)})`;
   const restart = redis?.state === 'attached' ? ` The app restarts without ${REDIS_VARIABLE}.` : '';
-  const prompt = `The Redis of ${app}${use} will be permanently deleted. It has no backup.${restart} Type ${app} to destroy it.`;
+  const prompt = `The Redis of ${app}${use} will be permanently deleted.${restart} Type ${app} to destroy it.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy Redis of ${app} on ${cluster.name}`, prompt)))
     return undefined;
   const erased = await withDataGuard(call, found, `Destroying the Redis of ${app}`, (context) =>

@@ -33,7 +33,7 @@ export const describeFound = ({ state, databases, redis, inherits, domains, obst
     ...(obstacle === undefined ? [] : ["can't be started"]),
     ...(inherits === 'foreign' ? ['takes over the data of a destroyed app'] : []),
     ...databases.map((each) => `database ${each.id} ${state === 'needsStart' ? 'is loaded' : describeRows(each)}`),
-    ...(redis === undefined ? [] : ['Redis is in no backup']),
+    ...(redis === undefined ? [] : [redis.hasSnapshot === true ? 'Redis with its keys' : 'Redis without its keys']),
     ...(domains.length === 0 ? [] : [joinNames(domains, 3)]),
   ].join(' · ');
 
@@ -42,7 +42,10 @@ export function describePlan({ otherDatabases }: FoundCluster, apps: readonly Fo
   // What happens to kept data must not be among the notes that are cut off.
   const sorted = apps.toSorted((a, b) => Number(a.inherits === 'nothing') - Number(b.inherits === 'nothing'));
   const notes = [...apps.flatMap(({ obstacle }) => obstacle ?? []), ...sorted.flatMap((app) => app.notes)];
+  const withKeys = apps.flatMap(({ name, redis }) => (redis?.hasSnapshot === true ? name : []));
   return [
+    withKeys.length > 0 &&
+      `The Redis of ${joinNames(withKeys)} comes back as it was at the backup, so jobs that were waiting then may run again.`,
     ...notes.slice(0, SHOWN_NOTES),
     notes.length > SHOWN_NOTES && `The report at the end has ${notes.length - SHOWN_NOTES} more such notes.`,
     otherDatabases.length > 0 &&

@@ -147,7 +147,7 @@ export const endPause = clusterCommand(
   { ...CLUSTERS, question: "Which cluster's apps should take over?", confirms: 'Ending the pause' },
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
-    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
+    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded, and jobs that were waiting in Redis at the backup run again. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
     if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return undefined;
     const erased = await withDataGuard(call, { core, cluster }, `Ending the pause on ${name}`, (context) =>
       core.clusterRestores.endPause(id, context),

@@ -3,6 +3,7 @@ import { MINUTE } from '../../../src/core/model/measures';
 import { runSteps } from '../rig/steps.mjs';
 import { letsOwnerLeave, survivesNeglect } from './backups/neglect';
 import { addOrders } from './backups/orders';
+import { restoresRedis } from './backups/redis';
 import { reportsBadBackup, testsUnasked, tidiesAfterKill } from './backups/restoreTest';
 import { keepsPassphrase, outlivesDatabase, reportsLostBucket, setsUpBackups } from './backups/settings';
 import { agesByYear } from './backups/year';
@@ -19,6 +20,7 @@ it('A cluster with backups', { timeout: 20 * MINUTE }, async (story) => {
     badBackup: { title: 'tells of a backup that does not restore', run: () => reportsBadBackup(orders) },
     killedTest: { title: 'leaves nothing of a test whose agent is killed', run: () => tidiesAfterKill(orders) },
     destroyed: { title: 'still has the backups of a destroyed database', run: () => outlivesDatabase(orders) },
+    redis: { title: 'brings back the keys of a Redis', run: (t) => restoresRedis(t, orders.cluster, orders.bucket) },
     lostBucket: { title: 'reports a bucket that is gone, and logs no secret', run: () => reportsLostBucket(orders) },
     stop: { title: 'has the passphrase, whose copy outlasts Stop Backups', run: () => keepsPassphrase(orders) },
   });

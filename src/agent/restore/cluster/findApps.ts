@@ -1,14 +1,14 @@
 /** Reads a backup of the apps, and compares it with this cluster. */
 import { UNDO_HOURS } from '../../../core/model/data/restore';
 import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/model/data/restoreCluster';
-import { formatSize, joinNames } from '../../../core/model/format';
+import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
 import type { Agent } from '../../apps/agent';
 import type { AppRecord } from '../../cluster/appRecord';
 import { readState, type State } from '../../cluster/state';
 import { lifetimeOf } from '../../backups/author';
 import { openRepository } from '../../backups/backupStreams';
-import { CONTENTS_FILE, MAX_CONTENTS_BYTES, parseContents, type Contents, type SavedApp } from '../../backups/contents';
+import { readContents, type Contents, type SavedApp } from '../../backups/contents';
 import type { Repository, TaggedBackup } from '../../backups/repository';
 import { AgentError } from '../../errors';
 import { canBeCertified, hasSharedQuota } from '../../https/schedule';
@@ -20,20 +20,6 @@ import { describeSavedPaths, listSavedPaths } from './restorePaths';
 /** In Docker's words. */
 const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
 
-export async function readContents(repository: Repository, id: string): Promise<Contents> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of repository.readFile(id, CONTENTS_FILE)) {
-    chunks.push(chunk);
-    if ((bytes += chunk.length) > MAX_CONTENTS_BYTES)
-      throw new AgentError(
-        'failed',
-        `The description of the apps exceeds the limit of ${formatSize(MAX_CONTENTS_BYTES)}. Choose another backup.`,
-      );
-  }
-  return parseContents(Buffer.concat(chunks).toString());
-}
-
 /** An app that has an image is never touched, even if the user has deployed it in the middle of a restore. */
 export const isUnfinished = ({ restore, releases }: AppRecord): boolean =>
   restore !== undefined && restore.stage !== 'done' && releases[0]?.tag === undefined;
@@ -42,18 +28,25 @@ export const isUnfinished = ({ restore, releases }: AppRecord): boolean =>
 const comesFrom = ({ restore, releases }: AppRecord, { id, takenAt }: ClusterBackup): boolean =>
   (restore?.backup ?? id) === id && takenAt <= (releases.at(-1)?.createdAt ?? 0);
 
+/** Its waiting jobs are those of an earlier backup, or of a test. A restore overwrites no keys, so the user has to delete them. */
+export const hasRehearsalRedis = ({ apps, redis }: State, name: string): boolean =>
+  !apps.some((each) => each.name === name) &&
+  redis?.stores.some(({ app, isCache, wasPaused }) => app === name && !isCache && wasPaused === true) === true;
+
 /** Until its configuration is stored, an app has used nothing of a backup, so it can go on with another one. */
-export function stateOf({ apps }: State, name: string, backup: ClusterBackup): FoundApp['state'] {
-  const app = apps.find((each) => each.name === name);
-  if (app === undefined) return 'new';
+export function stateOf(state: State, name: string, backup: ClusterBackup): FoundApp['state'] {
+  const app = state.apps.find((each) => each.name === name);
+  if (app === undefined) return hasRehearsalRedis(state, name) ? 'exists' : 'new';
   if (app.restore?.cluster !== backup.cluster) return 'exists';
   if (app.restore.stage === 'data') return isUnfinished(app) ? 'needsData' : 'exists';
   if (!comesFrom(app, backup)) return 'exists';
   return isUnfinished(app) ? 'needsStart' : 'restored';
 }
 
-export function describeRefusal({ apps }: State, name: string): string {
-  const app = apps.find((each) => each.name === name);
+export function describeRefusal(state: State, name: string): string {
+  if (hasRehearsalRedis(state, name))
+    return `A rehearsal has left the Redis of ${name}, whose old jobs would run, so nothing was loaded. Run Destroy Redis, then Restore Cluster again.`;
+  const app = state.apps.find((each) => each.name === name);
   const { restore, pause, redis } = app ?? {};
   const destroy = redis === undefined ? 'Destroy App' : 'Destroy App and Destroy Redis';
   return [
@@ -129,10 +122,11 @@ function listNotes(state: State, app: SavedApp, kept: readonly string[], own: re
       `${name} gets back the database ${joinNames(own)} that was kept when it was destroyed, with its latest rows, so no backup of it is loaded. For the rows of a backup, run Restore Database afterwards.`,
     replaced.length > 0 &&
       `The backup replaces the rows that a destroyed app has left in the database ${joinNames(replaced)}. For ${UNDO_HOURS} hours, Restore Database can undo that.`,
-    redis &&
-      (kept.includes(REDIS)
-        ? `${name} gets the Redis that a destroyed app has left, with its keys and waiting jobs. For an empty one, run Destroy Redis before the restore.`
-        : `The Redis of ${name} starts empty, because backups don't hold its queues, sessions and caches.`),
+    kept.includes(REDIS)
+      ? `${name} gets the Redis that a destroyed app has left, with its keys and waiting jobs. Keys of the backup are loaded only if it has none. To start without the old keys, run Destroy Redis before the restore.`
+      : redis !== undefined &&
+        redis.hasSnapshot !== true &&
+        `The Redis of ${name} starts empty, because ${redis.isCache ? 'a cache is not backed up' : 'this backup is from before Redis was backed up'}.`,
     stopped.length > 0 &&
       `The backup has ${name} with ${joinNames(stopped)} scaled to 0, so no such process starts. Run Scale App afterwards.`,
     owner !== undefined &&

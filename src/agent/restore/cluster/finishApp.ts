@@ -16,7 +16,7 @@ import { linkOf, withLink } from '../../cluster/databaseLinks';
 import { withSettings, type AppRecord } from '../../cluster/appRecord';
 import { readState, type State } from '../../cluster/state';
 import { openRepository } from '../../backups/backupStreams';
-import { allCountsOf, blobFile, type SavedApp } from '../../backups/contents';
+import { allCountsOf, blobFile, readContents, type SavedApp } from '../../backups/contents';
 import type { Repository } from '../../backups/repository';
 import { AgentError } from '../../errors';
 import { storeImage, type BlobSource } from '../../deploy/registry';
@@ -25,7 +25,8 @@ import type { Stream } from '../../stream';
 import { findLackingSteps } from '../database/lackingSql';
 import { appExists, savedAppOf, beginAppRestore } from './beginApp';
 import { endPause } from './endPause';
-import { findNameOwner, isUnfinished, readContents, listClusterBackups, readClusterBackup } from './findApps';
+import { findNameOwner, isUnfinished, listClusterBackups, readClusterBackup } from './findApps';
+import { restoreRedis } from './restoreRedis';
 
 const SUMMARY = 'Restore from a backup';
 /** An image takes about twice its compressed size when it is unpacked. */
@@ -137,6 +138,7 @@ export const CLUSTER_RESTORE_HANDLERS = {
   listClusterBackups,
   readClusterBackup,
   beginAppRestore,
+  restoreRedis,
   finishAppRestore,
   endPause,
 } satisfies Partial<Handlers>;

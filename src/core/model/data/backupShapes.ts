@@ -12,7 +12,7 @@ export const Bucket = v.object({
 });
 export type Bucket = Readonly<v.InferOutput<typeof Bucket>>;
 
-/** The cluster has restored a database's newest backup into a scratch server. */
+/** The cluster has restored the newest backup of a database, or of every Redis, into a scratch server. */
 export const RestoreTest = v.object({
   /** `incomplete`: all rows came back, but an index, a constraint or another object did not. `skipped`: the disk had no room. */
   outcome: v.picklist(['passed', 'incomplete', 'failed', 'skipped']),
@@ -22,6 +22,7 @@ export const RestoreTest = v.object({
   /** What came back. */
   tables: v.optional(v.number()),
   rows: v.optional(v.number()),
+  keys: v.optional(v.number()),
   /** The cause of any other outcome than `passed`. */
   detail: v.optional(v.string()),
 });
@@ -57,6 +58,8 @@ export const BackupStatus = v.object({
   outgrowing: v.optional(v.array(v.string())),
   /** Absent with the agents of release 0.3.0. */
   databases: v.optional(v.array(DatabaseBackups)),
+  /** Present if the backups hold the keys of a Redis. One test covers all of them. */
+  redis: v.optional(v.object({ restoreTest: v.optional(RestoreTest) })),
 });
 export type BackupStatus = Readonly<v.InferOutput<typeof BackupStatus>>;
 

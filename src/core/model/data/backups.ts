@@ -1,5 +1,5 @@
 /** Backups of the apps' databases. The extension and the agent share these rules. */
-import type { BackupStatus, Bucket, Shrinkage, TestedDatabase } from './backupShapes';
+import type { BackupStatus, Bucket, DatabaseBackups, Shrinkage, TestedDatabase } from './backupShapes';
 import { joinNames } from '../format';
 import { formatUtc } from '../apps/jobs';
 
@@ -8,7 +8,7 @@ export type * from './backupShapes';
 /** For so long, a database is compared with its earlier size. That includes one weekly reminder. */
 export const SHRINKAGE_DAYS = 10;
 export const APP_BACKUP_CONTENTS =
-  "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
+  "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs, current image and the keys of its Redis, as well as the git keys, alerts and certificates";
 const MAX_CHARACTERS = 500;
 const SHORTEST_PASSPHRASE = 12;
 
@@ -75,10 +75,19 @@ export function findBackupTrouble(
   return now - lastAt > OVERDUE_MS ? 'overdue' : undefined;
 }
 
+/** Stands for the Redis of all apps where a test names a database. No database has this id. */
+export const ALL_REDIS = 'Redis';
+
+/** All that gets a restore test. */
+export const listTested = ({ databases = [], redis }: BackupStatus): DatabaseBackups[] => [
+  ...databases,
+  ...(redis === undefined ? [] : [{ app: ALL_REDIS, ...redis }]),
+];
+
 /** The databases whose restore test has found no room, or soon will. */
-export const findWithoutRoom = ({ databases = [], outgrowing = [] }: BackupStatus): string[] =>
-  databases.flatMap(({ app, restoreTest }) =>
-    outgrowing.includes(app) || restoreTest?.outcome === 'skipped' ? app : [],
+export const findWithoutRoom = (status: BackupStatus): string[] =>
+  listTested(status).flatMap(({ app, restoreTest }) =>
+    status.outgrowing?.includes(app) === true || restoreTest?.outcome === 'skipped' ? app : [],
   );
 
 export const warnOfRoom = (databases: readonly string[]) => ({
@@ -92,8 +101,9 @@ export const describeShrinkage = (database: string, { percent, completeAt }: Shr
   advice: 'If that is a mistake, run Restore Database and choose that backup before it expires.',
 });
 
-export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, detail = '' }: TestedDatabase): string {
-  const restored = `${rows.toLocaleString('en')} row${rows === 1 ? '' : 's'} in ${tables} table${tables === 1 ? '' : 's'}`;
+export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, keys, detail = '' }: TestedDatabase): string {
+  const count = (number: number, noun: string) => `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
+  const restored = keys === undefined ? `${count(rows, 'row')} in ${count(tables, 'table')}` : count(keys, 'key');
   return {
     passed: `The backup of ${app} was restored with ${restored}.`,
     incomplete: `The backup of ${app} was restored with all ${restored}, but without some other objects. ${detail}`,

@@ -17,7 +17,7 @@ export interface FoundApp {
    * - `new`: the cluster has no app of that name.
    * - `needsData`, `needsStart`: a restore has stopped before the databases were loaded, or after those of this backup were.
    * - `restored`: an earlier restore of this backup has finished it.
-   * - `exists`: the cluster has another app of that name, or one from another backup.
+   * - `exists`: the cluster has another app of that name, one from another backup, or the Redis of a rehearsal.
    */
   readonly state: 'new' | 'needsData' | 'needsStart' | 'restored' | 'exists';
   readonly isPrivate: boolean;
@@ -29,7 +29,9 @@ export interface FoundApp {
     readonly backup?: { readonly id: string; readonly takenAt: number } | undefined;
     readonly isKept?: boolean | undefined;
   }[];
-  readonly redis?: { readonly memoryMb: number; readonly isCache: boolean } | undefined;
+  /** `hasSnapshot`: the backup holds its keys. */
+  readonly redis?:
+    { readonly memoryMb: number; readonly isCache: boolean; readonly hasSnapshot?: boolean | undefined } | undefined;
   /** Whose kept databases or Redis it takes over: its own, or those of another destroyed app. */
   readonly inherits: 'nothing' | 'own' | 'foreign';
   /** The apps that share an address with it through Paths, and that the cluster lacks. */

@@ -109,7 +109,7 @@ async function testEndOfPause(
 ) {
   const { operator, id } = cluster;
   const { apps } = operator;
-  const { rows, shell, isPaused, restoreApp, undo } = siteOn(cluster, bucket);
+  const { rows, key, shell, isPaused, restoreApp, undo } = siteOn(cluster, bucket);
   const endedAt = Date.now();
 
   await t.test('after the pause, the shared folder takes writes', async () => {
@@ -124,6 +124,7 @@ async function testEndOfPause(
     await operator.redis.destroy(id, SITE, context);
     assert.match(await restoreApp(newer, FOR_GOOD), /^restored: /);
     assert.deepEqual([await rows(), await isPaused()], ['1 2', false]);
+    assert.match(await key(), /first/);
     await assert.rejects(readNodePage(routers[0] ?? '', OTHER_DOMAIN), /status 30\d/);
     await undo();
     assert.equal(await rows(), '1');

@@ -38,6 +38,11 @@ const Build = v.object({
   formerSecrets: v.optional(v.array(v.string())),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),
+  /**
+   * A worker with a command of its own gets SIGTERM, and `stopSeconds` holds for web too. Releases before version 10 lack it, and keep their
+   * processes.
+   */
+  hasRevisedStop: v.optional(v.boolean()),
   cron: v.optional(v.array(JobDefinition)),
   /** The image's own command must be process 1, as that of s6-overlay. */
   hasOwnInit: v.optional(v.boolean()),

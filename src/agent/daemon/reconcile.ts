@@ -8,6 +8,7 @@ import {
   type Task,
 } from '../apps/containers/services';
 import type { Agent } from '../apps/agent';
+import { Blockades } from '../apps/changes/blockades';
 import { discardOldImages } from '../apps/deploys/jointDeploy';
 import { watchLostTasks } from '../apps/containers/lostTasks';
 import { withRestart } from '../apps/releases/releases';
@@ -45,6 +46,7 @@ export class Reconciler {
   readonly #agent: Agent;
   readonly #placement: Placement;
   readonly #findLost: (tasks: readonly Task[]) => Task[];
+  readonly #blockades: Blockades;
   readonly #abandoned = new Durations();
   readonly #stalled = new Durations();
   readonly #uneven = new Durations();
@@ -57,6 +59,7 @@ export class Reconciler {
     this.#agent = agent;
     this.#placement = new Placement(agent);
     this.#findLost = watchLostTasks(agent);
+    this.#blockades = new Blockades(agent);
   }
 
   async run(): Promise<void> {
@@ -167,6 +170,7 @@ export class Reconciler {
     const next = uneven[Math.floor(Math.random() * uneven.length)];
     if (next !== undefined) this.#moving ??= { name: next, since: now() };
 
+    const blocked = await this.#blockades.find(all);
     const { incidents } = readReported(this.#agent.peers);
     // An app whose release can't be read does not hold up the others.
     const failures: unknown[] = [];
@@ -179,9 +183,10 @@ export class Reconciler {
         : RESTART_SECONDS;
       const isRight = isCurrent && service.count === count && service.restartSeconds === restartSeconds;
       // Writing the service also resumes an interrupted update.
-      if (isRight && !mixed.includes(name)) continue;
+      const stopsOne = name === blocked;
+      if (isRight && !mixed.includes(name) && !stopsOne) continue;
       await readRelease(app.releases[0])
-        .then((data) => applyService({ ...target, count, restartSeconds }, data, service))
+        .then((data) => applyService({ ...target, count, restartSeconds, stopsOne }, data, service))
         .catch((error: unknown) => {
           if (!isConflict(error)) failures.push(error);
         });

@@ -5,9 +5,13 @@
  */
 import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
+import { STOP_SECONDS } from '../../core/model/deploys/keptPlan';
 import { inspectContainer, SIGNAL_GROUP, signalContainer } from '../docker/containers';
-import { every, MINUTE } from '../system/timing';
+import { every, SECOND } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
+
+/** The delay between Swarm's stop signal, which does nothing to a web process, and the real signal. Swarm does not wait for routers. */
+export const DRAIN_SECONDS = 10;
 
 interface Program {
   readonly pid: number;
@@ -75,7 +79,7 @@ export async function stopProcess(id: string, signalName: string): Promise<void>
     for await (const waited of every(100)) {
       // A program whose parent has ended becomes a child of init. That may happen during a read, so an empty list is read again.
       const left = await childrenOf(init);
-      if ((left.length === 0 && wasEmpty) || waited > MINUTE) break;
+      if ((left.length === 0 && wasEmpty) || waited > STOP_SECONDS.max * SECOND) break;
       wasEmpty = left.length === 0;
       const needed = left.some(({ pid }) => pid === main.pid) ? daemons : [];
       left.filter(({ pid }) => !needed.some((daemon) => daemon.pid === pid)).forEach(signalOnce);

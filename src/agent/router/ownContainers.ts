@@ -8,7 +8,7 @@ import {
   signalContainer,
   type ListedContainer,
 } from '../docker/containers';
-import { stopProcess } from '../health/stopProcess';
+import { DRAIN_SECONDS, stopProcess } from '../health/stopProcess';
 import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../../protocol';
 import { jsonLines } from '../system/lines';
@@ -16,9 +16,7 @@ import { Changes, log, MINUTE, SECOND } from '../system/timing';
 import { readDockerStart } from './portFence';
 import { reportIfUnexpected } from '../system/unexpected';
 
-/** The delay between Swarm's stop signal, which does nothing, and the real signal. Swarm does not wait for routers. */
-const DRAIN_MS = 10 * SECOND;
-/** For this part of that time a router that knows of no successor may still use the process. */
+/** For this part of the time before the real stop signal, a router that knows of no successor may still use the process. */
 const FALLBACK_MS = 6 * SECOND;
 /** A process that has failed its health check may hang, and its successor starts only when it has ended. */
 const UNHEALTHY_STOP_MS = 2 * SECOND;
@@ -179,6 +177,6 @@ export class OwnContainers {
     this.#stopping.set(ID, time);
     const signal = Attributes[LABEL.stopSignal];
     if (signal !== undefined && Attributes['signal'] === SIGCONT)
-      setTimeout(() => void stopProcess(ID, signal), Math.max(0, time + DRAIN_MS - Date.now()));
+      setTimeout(() => void stopProcess(ID, signal), Math.max(0, time + DRAIN_SECONDS * SECOND - Date.now()));
   }
 }

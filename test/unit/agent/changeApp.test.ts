@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { setConfig } from '../../../src/agent/apps/appStreams';
+import { scale, setConfig } from '../../../src/agent/apps/appStreams';
 import { applyServices, removeServices } from '../../../src/agent/apps/containers/services';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { readRelease } from '../../../src/agent/cluster/releaseRecord';
+import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { LABEL } from '../../../src/agent/docker/containers';
+import { repeat } from '../../../src/agent/system/timing';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 /** Version 1 of `shop` runs. */
@@ -40,8 +42,42 @@ describe('A change of an app', () => {
   it('is refused while another node changes the app', async (test) => {
     const { cluster, set, describeShop } = await withShop(test);
     await cluster.run(() => updateApp('shop', (app) => ({ ...app, change: { id: 'other', node: '', job: 'deploy' } })));
+    cluster.nodes[1].agent.changes.add('other');
+    const start = Date.now();
     await assert.rejects(set('1'), { code: 'busy' });
+    assert.ok(Date.now() - start < 5_000);
     assert.deepEqual(await describeShop(), { config: {}, running: '1', isLocked: true });
+  });
+
+  it('waits for the leader to free a lock that no node claims, as after an election', async (test) => {
+    const { cluster, set } = await withShop(test);
+    await cluster.run(() =>
+      updateApp('shop', (app) => ({ ...app, change: { id: 'own', node: 'node-2', job: 'config' } })),
+    );
+    cluster.on(cluster.nodes[0], (agent) => {
+      const reconciler = new Reconciler(agent);
+      repeat('reconcile', 2_000, () => reconciler.run());
+    });
+    assert.deepEqual(await set('1'), { version: 2 });
+  });
+
+  it('gives a worker SIGTERM and web its time to stop, but only from the next release', async (test) => {
+    const { cluster, swarm, set } = await withShop(test);
+    const build = {
+      stopSignal: 'SIGWINCH',
+      commands: { web: null, worker: 'php worker.php' },
+      stopSeconds: { web: 180 },
+    };
+    await cluster.release('shop', build);
+    const stops = () =>
+      ['shop_web', 'shop_worker'].map((name) => {
+        const spec: Record<string, unknown> = swarm.services.find(name).Spec.TaskTemplate.ContainerSpec;
+        return `${String(spec['StopSignal'])} ${Number(spec['StopGracePeriod']) / 1e9}`;
+      });
+    await cluster.run((agent) => scale(agent, UNREAD_STREAM, { app: 'shop', counts: { web: 1, worker: 2 } }));
+    assert.deepEqual(stops(), ['SIGCONT 40', 'undefined 30']);
+    await set('1');
+    assert.deepEqual(stops(), ['SIGCONT 190', 'SIGTERM 30']);
   });
 
   it('releases nothing if the leader has taken its lock away', async (test) => {

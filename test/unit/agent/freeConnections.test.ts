@@ -1,132 +1,226 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { restart, scale } from '../../../src/agent/apps/appStreams';
+import { restart, scale, setConfig } from '../../../src/agent/apps/appStreams';
+import { rollBack } from '../../../src/agent/apps/rollBack';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
+import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { warnOfTrouble } from '../../../src/agent/database/server/appTroubles';
-import { LABEL } from '../../../src/agent/docker/containers';
 import { transport } from '../../../src/agent/system/http';
+import { repeat } from '../../../src/agent/system/timing';
 import { diagnoseRequest } from '../../../src/core/deploy/diagnosis/failedRequest';
 import { logTime } from '../../../src/core/parse/appLog';
 import type { AgentEvent } from '../../../src/protocol';
-import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
-import type { Task } from './fakes/fakeDocker';
+import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+import { FakeUpdater, SHARE, type Behaviour } from './fakes/fakeUpdater';
 
-const DRAIN_MS = 12_000;
-const REFUSAL = 'error: too many connections for role "app_shop"';
-const isWeb = ({ Spec }: Task): boolean => Spec.ContainerSpec.Labels[LABEL.type] === 'web';
+/** It starts with one connection, and then fills its pool. */
+const SPRING: Behaviour = { needs: 1, pool: 10 };
+/** It ends unless it gets all ten, so the database never counts the app at its limit. */
+const GREEDY: Behaviour = { needs: 10, pool: 10 };
+const SMALL: Behaviour = { needs: 1, pool: 1 };
 
-/**
- * The first process of `leaker` has `count` of 37 connections until it has ended. No other process can start before that,
- * and each prints `error`. With `isBroken`, none can start afterwards either.
- */
-async function leaking(t: TestContext, leaker: string, { count = 37, error = REFUSAL, isBroken = false } = {}) {
+/** Version 1 of `shop` runs, with a database. */
+async function withShop(t: TestContext, behaviour: Behaviour, counts: Record<string, number> = { web: 3 }) {
   const cluster = new FakeCluster(t);
-  const { swarm } = cluster;
-  const [node] = cluster.nodes;
-  const routed = () => ({ hosts: [], ids: swarm.tasks.filter(isWeb).map(() => '') });
-  for (const each of cluster.nodes) each.progress = () => ({ tags: [], routed: routed() });
-  await cluster.start();
-  await cluster.release('shop', { ...BUILD, commands: { web: null, worker: 'work' } });
-  await cluster.run(() => updateApp('shop', (app) => ({ ...app, database: { url: 'postgres://a:b@c:1/d' } })));
-  const events: AgentEvent[] = [];
-  const stream = { ...UNREAD_STREAM, send: (event: AgentEvent) => void events.push(event) };
-  const scaleTo = (counts: Record<string, number>) =>
-    cluster.run((agent) => scale(agent, stream, { app: 'shop', counts }));
-  await scaleTo({ web: 1, worker: 1 });
-
-  let endsAt = Infinity;
-  const holds = () => Date.now() < endsAt;
-  cluster.intercept(new RegExp(`^DELETE /services/${swarm.services.find(`shop_${leaker}`).ID}`), (send) => {
-    endsAt = Date.now() + DRAIN_MS;
-    return send();
-  });
-  const process = { id: 'c', app: 'shop', type: leaker, number: 1, version: 1 };
-  const appTroubles = [{ app: 'shop', kind: 'connections', count, most: 37 }];
-  const lingering: object[] = [];
-  Object.defineProperty(node, 'report', {
-    get: () =>
-      holds()
-        ? { containers: [{ ...process, state: endsAt === Infinity ? 'up' : 'stopping' }], database: { appTroubles } }
-        : { containers: lingering },
-  });
-  let crashes = 0;
-  swarm.onTask = (task) => {
-    if (!holds() && !isBroken) return;
-    crashes++;
-    task.Status = { State: 'failed', ContainerStatus: { ContainerID: error === '' ? '' : 'new', ExitCode: 1 } };
-  };
+  const swarm = new FakeUpdater(cluster);
+  swarm.behaviourOf = () => behaviour;
   const { send } = transport;
-  const line = JSON.stringify({ time: logTime(Date.now()), process: 'web.1', version: 1, text: error });
   // The fake cluster puts the real function back.
-  transport.send = async (target, path, options) =>
-    path.startsWith('/logs')
-      ? (Object.assign(Readable.from([Buffer.from(`${line}\n`)]), { statusCode: 200, headers: {} }) as never)
-      : await send(target, path, options);
+  transport.send = async (target, path, options) => {
+    if (!path.startsWith('/logs')) return await send(target, path, options);
+    const text = swarm.processes.find(({ ID }) => path.includes(`id=${ID}&`))?.output ?? '';
+    const line = JSON.stringify({ time: logTime(Date.now()), process: 'web.1', version: 1, text });
+    return Object.assign(Readable.from([Buffer.from(`${line}\n`)]), { statusCode: 200, headers: {} }) as never;
+  };
+  await cluster.start();
+  await cluster.release('shop', { commands: { web: null, worker: 'work' } });
+  await cluster.run(() => updateApp('shop', (app) => ({ ...app, scale: { web: 0, worker: 0 } })));
+  await cluster.run(() => updateApp('shop', (app) => ({ ...app, database: { url: 'postgres://a:b@c:1/d' } })));
+  const warnings: string[] = [];
+  const stream = {
+    ...UNREAD_STREAM,
+    send: (event: AgentEvent) => event.event === 'warning' && warnings.push(event.text),
+  };
+  const scaleTo = (wanted: Record<string, number>) =>
+    cluster.run((agent) => scale(agent, stream, { app: 'shop', counts: wanted }));
+  await scaleTo(counts);
   await cluster.pass(5);
+  swarm.fewestServing = Infinity;
   return {
+    cluster,
+    swarm,
+    stream,
     scaleTo,
+    warnings: () => warnings.join(' '),
+    set: (A = '1') => cluster.run((agent) => setConfig(agent, stream, { app: 'shop', values: { A } })),
     restart: (type?: string) => cluster.run((agent) => restart(agent, stream, { app: 'shop', type })),
-    running: () => swarm.tasks.filter(({ Status }) => Status.State === 'running').length,
-    keepWorker: () => lingering.push({ ...process, type: 'worker', state: 'stopping' }),
-    crashes: () => crashes,
-    hasStoppedAll: () => events.some((each) => each.event === 'warning' && each.text.includes('stopped first')),
+    startLeader: () =>
+      cluster.on(cluster.nodes[0], (agent) => {
+        const reconciler = new Reconciler(agent);
+        repeat('reconcile', 2_000, () => reconciler.run());
+      }),
+    /** One process takes every connection that is or becomes free. */
+    async leak(type: string, index = 0) {
+      Object.assign(swarm.serving(type)[index] ?? assert.fail(), { behaviour: { needs: 1, pool: SHARE } });
+      await cluster.pass(5);
+    },
   };
 }
 
-describe('An app that has leaked its connections', () => {
-  for (const [leaker, type] of [['web'], ['worker', 'web']] as const)
-    it(`is restarted, if its ${leaker} process has them`, async (t) => {
-      const app = await leaking(t, leaker);
-      await app.restart(type);
-      assert.deepEqual([app.running(), app.hasStoppedAll()], [2, true]);
+describe('An app whose pools leave no room for new processes', () => {
+  for (const [name, behaviour] of Object.entries({ SPRING, GREEDY }))
+    it(`is changed, restarted and rolled back while two processes serve (${name})`, async (t) => {
+      const shop = await withShop(t, behaviour);
+      const { cluster, swarm, stream } = shop;
+      assert.deepEqual(await shop.set(), { version: 2 });
+      await shop.restart();
+      await cluster.run((agent) => rollBack(agent, stream, { app: 'shop', version: 1 }));
+      await cluster.pass(20);
+      assert.deepEqual([swarm.versions, swarm.fewestServing], ['3,3,3', 2]);
+      assert.match(shop.warnings(), /one at a time/);
+      assert.doesNotMatch(shop.warnings(), /pauses/);
     });
 
-  it('does not wait for a slow worker once the connections are free', async (t) => {
-    const app = await leaking(t, 'web');
-    app.keepWorker();
-    const start = Date.now();
-    await app.restart();
-    assert.ok(Date.now() - start < 2 * DRAIN_MS, `It took ${Date.now() - start} ms.`);
+  it('is changed if its processes print nothing, because the database counts them', async (t) => {
+    const shop = await withShop(t, { ...SPRING, refusal: '' });
+    assert.deepEqual(await shop.set(), { version: 2 });
+  });
+
+  it('is restarted if the connections of all apps are taken', async (t) => {
+    const shop = await withShop(t, { ...GREEDY, refusal: 'FATAL: remaining connection slots are reserved' });
+    await shop.restart();
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
+  it('gets new workers too', async (t) => {
+    const shop = await withShop(t, { needs: 7, pool: 7 }, { web: 3, worker: 2 });
+    await shop.set();
+    await shop.cluster.pass(20);
+    assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing >= 2], ['2,2,2,2,2', true]);
+  });
+
+  it('says that the site pauses, if it has only one process', async (t) => {
+    const shop = await withShop(t, { needs: 20, pool: 20 }, { web: 1 });
+    assert.deepEqual(await shop.set(), { version: 2 });
+    assert.match(shop.warnings(), /site pauses/);
+  });
+
+  for (const web of [1, 3])
+    it(`gets its old process back if the new one still fails, with ${web} of them`, async (t) => {
+      const shop = await withShop(t, { needs: 1, pool: Math.ceil(SHARE / web) }, { web });
+      const { swarm } = shop;
+      swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 ? 'Error: no license' : undefined });
+      await assert.rejects(shop.set(), /v1 remains the current release\.$/);
+      shop.startLeader();
+      await shop.cluster.pass(60);
+      const wanted = swarm.processes.filter(({ DesiredState }) => DesiredState === 'running');
+      assert.deepEqual([wanted.length, swarm.serving('web').length, swarm.fewestServing], [web, web, web - 1]);
+    });
+
+  it('keeps all its processes if a new one fails while connections are free', async (t) => {
+    const shop = await withShop(t, SPRING);
+    shop.swarm.behaviourOf = () => ({ ...SPRING, error: 'Error: no license' });
+    await assert.rejects(shop.set(), /exited with code 1/);
+    assert.equal(shop.swarm.fewestServing, 3);
+  });
+
+  it('stops nothing for one more process', async (t) => {
+    const shop = await withShop(t, GREEDY);
+    await assert.rejects(shop.scaleTo({ web: 4 }), /exited with code 1/);
+    assert.equal(shop.swarm.fewestServing, 3);
+  });
+});
+
+describe('A failed change whose processes have taken the connections', () => {
+  /** All processes of version 2 start, and then its record can't be written. */
+  async function withRejected(t: TestContext, old: Behaviour) {
+    const shop = await withShop(t, SMALL, { web: 3, worker: 1 });
+    shop.swarm.behaviourOf = (version, type) =>
+      version === 1 && type === 'web' ? old : version === 2 && type === 'web' ? GREEDY : SMALL;
+    shop.cluster.interceptOnce(/^POST \/services/, (send) => {
+      shop.cluster.interceptOnce(/^POST \/configs\/.*\/update/, () => assert.fail('The record cannot be written.'));
+      return send();
+    });
+    return shop;
+  }
+
+  it('is reported only when they are gone', async (t) => {
+    const shop = await withRejected(t, GREEDY);
+    await assert.rejects(shop.set(), /cannot be written\.$/);
+    assert.doesNotMatch(shop.swarm.versions, /2/);
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
+  it('says that they still serve if the old ones do not start', async (t) => {
+    const shop = await withRejected(t, { ...GREEDY, error: 'Error: no such column' });
+    await assert.rejects(shop.set(), /3 processes of the failed change still serve/);
+    assert.equal(shop.swarm.fewestServing, 3);
+  });
+
+  it('is undone by the leader if it was cancelled', async (t) => {
+    const shop = await withShop(t, SMALL);
+    const { cluster, swarm } = shop;
+    swarm.behaviourOf = () => GREEDY;
+    const cancel = new AbortController();
+    const stream = { ...UNREAD_STREAM, signal: cancel.signal };
+    const change = cluster.on(cluster.nodes[0], (agent) =>
+      setConfig(agent, stream, { app: 'shop', values: { A: '1' } }),
+    );
+    const cancelled = assert.rejects(change, { name: 'AbortError' });
+    await cluster.until(() => swarm.held >= 30);
+    cancel.abort();
+    await cluster.run(() => cancelled);
+    shop.startLeader();
+    await cluster.until(() => swarm.versions === '1,1,1' && swarm.serving('web').length === 3);
+    assert.ok(swarm.fewestServing >= 2);
+  });
+});
+
+describe('An app that has leaked its connections', () => {
+  for (const [leaker, index] of [
+    ['web', 0],
+    ['web', 2],
+    ['worker', 0],
+  ] as const)
+    it(`is restarted, if ${leaker}.${index + 1} has them`, async (t) => {
+      const shop = await withShop(t, SMALL, { web: 3, worker: 1 });
+      await shop.leak(leaker, index);
+      await shop.restart('web');
+      await shop.cluster.pass(20);
+      assert.equal(shop.swarm.held, 4);
+    });
+
+  it('gets a release that mends the leak', async (t) => {
+    const shop = await withShop(t, SMALL);
+    await shop.leak('web');
+    assert.deepEqual(await shop.set(), { version: 2 });
   });
 
   it('is scaled to 0 and back at once, without a crash and without a stop of its worker', async (t) => {
-    const app = await leaking(t, 'web');
-    await app.scaleTo({ web: 0 });
-    await app.scaleTo({ web: 1 });
-    assert.deepEqual([app.running(), app.crashes(), app.hasStoppedAll()], [2, 0, false]);
+    const shop = await withShop(t, SMALL, { web: 1, worker: 1 });
+    await shop.leak('web');
+    await shop.scaleTo({ web: 0 });
+    await shop.scaleTo({ web: 1 });
+    assert.equal(shop.swarm.processes.length, 3);
   });
 
   it('gets its web process back, although its worker has them and no error is printed', async (t) => {
-    const app = await leaking(t, 'worker', { error: '' });
-    await app.scaleTo({ web: 0 });
-    await app.scaleTo({ web: 1 });
-    assert.equal(app.running(), 2);
-  });
-
-  it('is not stopped for one more process', async (t) => {
-    const app = await leaking(t, 'web');
-    await assert.rejects(app.scaleTo({ web: 2 }), /exited with code 1/);
-    assert.equal(app.hasStoppedAll(), false);
-  });
-
-  it('is not stopped if a restart fails while some are free', async (t) => {
-    const app = await leaking(t, 'web', { count: 34, error: '' });
-    await assert.rejects(app.restart(), /exited with code 1/);
-    assert.equal(app.hasStoppedAll(), false);
+    const shop = await withShop(t, { ...SMALL, refusal: '' }, { web: 1, worker: 1 });
+    await shop.leak('worker');
+    await shop.scaleTo({ web: 0 });
+    await shop.scaleTo({ web: 1 });
+    assert.equal(shop.swarm.serving('web').length, 1);
   });
 
   for (const error of ['Error: The license key has expired', 'Error: Redis connection to cache:6379 failed', ''])
-    it(`is not stopped if its new process fails with "${error}"`, async (t) => {
-      const app = await leaking(t, 'web', { error, isBroken: true });
-      await assert.rejects(app.restart(), /exited with code 1.* scale all its process types to 0 and back/);
-      assert.equal(app.hasStoppedAll(), false);
+    it(`stays up if its restart fails with "${error}"`, async (t) => {
+      const shop = await withShop(t, SMALL);
+      await shop.leak('web');
+      shop.swarm.behaviourOf = () => ({ ...SMALL, error });
+      await assert.rejects(shop.restart(), /exited with code 1/);
+      assert.equal(shop.swarm.fewestServing, 2);
     });
-
-  it('is said to be down if it does not start after the stop', async (t) => {
-    const app = await leaking(t, 'web', { isBroken: true });
-    await assert.rejects(app.restart(), /exited with code 1.* shop is down until a process can start/);
-  });
 
   it('has the limit and the cure named for a failed request', () => {
     const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: true, hasRedis: false, commands: new Map() };

@@ -3,9 +3,9 @@
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
 import { LIMITS } from '../../../protocol/rules';
-import { readApp, updateApp, type AppRecord } from '../../cluster/appRecord';
+import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { newId } from '../../cluster/recordStore';
-import { readRelease, removeUnusedReleases, storeRelease, type ReleaseData } from '../../cluster/releaseRecord';
+import { readRelease, storeRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';
 import { AgentError, hasCode, messageOf } from '../../errors';
 import { routedSettings, settingsForRouters } from '../../router/routes';
@@ -17,7 +17,7 @@ import { warnOfLostDatabases } from '../values/databaseValues';
 import { runReleaseCommand, type ReleaseWatch } from '../containers/oneOff';
 import { rollOutWithConnections } from './freeConnections';
 import { tasksOf } from './rollOut';
-import { applyServices, removeServices, serviceTargets } from '../containers/services';
+import { tidy, undo } from './undo';
 import { checkOf, startSecondsOf } from '../containers/serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
@@ -33,6 +33,8 @@ import { hideUnstoredValues } from '../values/hideOutput';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
+/** Long enough for the leader to free a lock that no node claims, such as that of a change which is now repeated after an election. */
+const ABANDONED_WAIT_MS = 75 * SECOND;
 
 export interface Change {
   /** Also the id of the release that it makes. */
@@ -56,7 +58,7 @@ export interface Wanted {
 const lockLost = (app: string): AgentError =>
   new AgentError(
     'interrupted',
-    `This node lost contact with the cluster, so the change to ${app} was undone. Try again.`,
+    `This node lost contact with the cluster, so the change to ${app} has failed. Its processes may serve until the cluster has returned to the last release. Try again.`,
   );
 
 export function describeBusy(agent: Agent, { name, change }: AppRecord): string {
@@ -71,11 +73,14 @@ async function lock(
   change: NonNullable<AppRecord['change']>,
   signal: AbortSignal,
 ): Promise<AppRecord> {
-  const end = now() + LOCK_WAIT_MS;
+  const { peers } = agent;
+  const start = now();
   for (;;) {
     const app = await updateApp(name, (record) => withLockTaken(record, change));
     if (app.change?.id === change.id) return app;
-    if (now() > end) throw new AgentError('busy', describeBusy(agent, app));
+    const claimed = [...agent.changes, ...peers.living.flatMap((node) => peers.lastReport(node)?.changes ?? [])];
+    const limit = claimed.includes(app.change?.id ?? '') ? LOCK_WAIT_MS : ABANDONED_WAIT_MS;
+    if (now() - start > limit) throw new AgentError('busy', describeBusy(agent, app));
     await sleep(250, signal);
   }
 }
@@ -151,6 +156,9 @@ export async function changeApp(
   return { version: result.releases[0]?.version ?? 0 };
 }
 
+const withRevisedStop = (data: ReleaseData): ReleaseData =>
+  data.build === undefined ? data : { ...data, build: { ...data.build, hasRevisedStop: true } };
+
 export const applyChange = (agent: Agent, stream: Stream, request: Request, change: Change, wanted: Wanted) =>
   namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
 
@@ -165,11 +173,13 @@ async function carryOut(
   const { app: name, what } = request;
   const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
   const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
-  const { data, tables } = wanted;
+  const { tables } = wanted;
+  const isRelease = app.releases[0]?.id === id;
+  const data = isRelease ? withRevisedStop(wanted.data) : wanted.data;
   const tableHashes = tables?.hashes ?? app.tableHashes;
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
-  if (app.releases[0]?.id === id) {
+  if (isRelease) {
     for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
     const watch: ReleaseWatch = {
       noteContainer: (container) =>
@@ -207,27 +217,11 @@ async function carryOut(
       checks,
     }));
   } catch (error) {
-    await undo(stream, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
-    throw error;
+    throw await undo(agent, stream, name, checkLock, error);
   }
   await tidy(running).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
   await waitUntilRouted(agent, stream, running);
   return running;
-}
-
-async function tidy(app: AppRecord): Promise<void> {
-  await removeServices(app.name, serviceTargets(app));
-  await removeUnusedReleases(app.name);
-}
-
-async function undo(stream: Stream, name: string, id: string): Promise<void> {
-  stream.send({ event: 'step', step: 'undo', text: 'Returning to the last release' });
-  await patiently(async () => {
-    const app = await readApp(name);
-    if (app.change?.id !== id) return;
-    await applyServices(app, await readRelease(app.releases[0]));
-    await tidy(app);
-  });
 }
 
 async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Promise<void> {

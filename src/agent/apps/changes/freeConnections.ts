@@ -1,85 +1,100 @@
 /**
- * New processes start while the old ones still run. If those have taken all the app's database connections, a process that needs the
- * database to start would never replace them.
+ * New processes start while the old ones still run. If those leave too few database connections, a process that needs the database to
+ * start would never replace them.
  */
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
-import { lacksConnection } from '../../../core/deploy/diagnosis/serviceRules';
+import { lacksConnection, lacksOwnConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isAboutData } from '../../../core/model/apps/checks';
 import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
-import type { Container } from '../../../protocol';
-import { readReported, readTroubles } from '../../cluster/peers';
-import { patiently } from '../../docker/api';
+import type { AppRecord } from '../../cluster/appRecord';
+import { readReported } from '../../cluster/peers';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
-import { every, SECOND } from '../../system/timing';
+import { every, MINUTE, SECOND } from '../../system/timing';
 import type { Agent } from '../agent';
+import { serviceTargets } from '../containers/services';
 import type { ChangeKind } from '../releases/changeKind';
+import { withRestart } from '../releases/releases';
+import { OneByOne } from './oneByOne';
 import { rollOut, rollOutInTurn, type RollOut } from './rollOut';
-import { removeServices } from '../containers/services';
+import { findShortage, hasTakenAll, RECOUNT_MS } from './shortage';
 
-/** Swarm has killed every web process by then. A worker may take minutes, so it is waited for only while connections are short. */
-const WEB_STOP_MS = 45 * SECOND;
-/** The primary needs this long to count the connections again, and to share them among the app's databases. */
-const RECOUNT_MS = 6 * SECOND;
-
-const findShortage = (agent: Agent, app: string) =>
-  readTroubles(agent.peers, app).find(({ kind }) => kind === 'connections');
-
-function hasTakenAll(agent: Agent, app: string): boolean {
-  const shortage = findShortage(agent, app);
-  return shortage !== undefined && shortage.count === shortage.most;
-}
-
+const isUnhealthy = (error: unknown): error is AgentError => error instanceof AgentError && error.code === 'unhealthy';
 const namesNoCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean => diagnosis === undefined;
+const countOf = ({ scale }: AppRecord, type: string): number => scale[type] ?? 0;
 
-async function waitForEnd(agent: Agent, stream: Stream, app: string, isEnding: (process: Container) => boolean) {
-  const isLeft = () => readReported(agent.peers).containers.some((each) => each.app === app && isEnding(each));
-  if (!isLeft()) return;
+/** Processes that were scaled down a moment ago may still hold the connections. */
+async function waitForStopped(agent: Agent, stream: Stream, old: AppRecord): Promise<void> {
+  const isShort = () => findShortage(agent, old.name) !== undefined;
+  const isLeft = () =>
+    readReported(agent.peers).containers.some(
+      ({ app, type, state }) => app === old.name && (state === 'stopping' || countOf(old, type) === 0),
+    );
+  if (!isShort() || !isLeft()) return;
   stream.send({ event: 'step', step: 'start', text: 'Waiting for the old processes to close their connections' });
-  for await (const waited of every(250, stream.signal)) {
-    const limit = WEB_STOP_MS + (findShortage(agent, app) === undefined ? 0 : STOP_SECONDS.max * SECOND);
-    if (!isLeft() || waited > limit) break;
-  }
   for await (const waited of every(250, stream.signal))
-    if (findShortage(agent, app) === undefined || waited > RECOUNT_MS) break;
+    if (!isShort() || !isLeft() || waited > STOP_SECONDS.max * SECOND + MINUTE) break;
+  for await (const waited of every(250, stream.signal)) if (!isShort() || waited > RECOUNT_MS) break;
 }
 
-/**
- * Like `rollOutInTurn`. If a restart fails because PostgreSQL refuses a connection, it stops all processes and tries again. So does the start of an
- * app that has no web process. No other change does, because it would close a site that may still work.
- */
+/** A process that exits frees its connections before the primary has counted them, so PostgreSQL's refusal in its output counts too. */
+async function hasFailedAtLimit(agent: Agent, stream: Stream, old: AppRecord, error: AgentError): Promise<boolean> {
+  const { lines = [] } = error;
+  if (lacksOwnConnection(lines)) return true;
+  // If other apps have the connections, they may take those of a stopped process too. So the app must have another one that serves.
+  const mayLoseOne = countOf(old, 'web') > 1 || findShortage(agent, old.name) !== undefined;
+  if (mayLoseOne && (lacksConnection(lines) || hasTakenAll(agent, ''))) return true;
+  for await (const waited of every(250, stream.signal))
+    if (hasTakenAll(agent, old.name) || !namesNoCause(error) || waited > RECOUNT_MS / 2) break;
+  return hasTakenAll(agent, old.name);
+}
+
+/** The types that run, and that the change leaves alone or replaces. */
+function sortTypes({ old, app }: RollOut) {
+  const before = new Map(serviceTargets(old).map(({ type, generation }) => [type, generation]));
+  const lasting = serviceTargets(app).filter(({ type }) => before.has(type));
+  const kept = lasting.filter(({ type, generation }) => before.get(type) === generation).map(({ type }) => type);
+  return { kept, isAnyReplaced: kept.length < lasting.length };
+}
+
+async function replaceOneByOne(agent: Agent, stream: Stream, wanted: RollOut): Promise<AppRecord> {
+  const { old } = wanted;
+  stream.send({
+    event: 'warning',
+    text: `A new process could not start while ${old.name} had no database connections to spare. So its processes are replaced one at a time, the old one first. Smaller pools or fewer processes make a change quicker.`,
+  });
+  const pace = new OneByOne(agent, stream, old);
+  for (let left = Object.values(old.scale).reduce((sum, count) => sum + count, 0); ; left--) {
+    try {
+      return await rollOut(agent, stream, { ...wanted, pace });
+    } catch (error) {
+      // An old process that leaks takes whatever the others free, until its own turn has come.
+      const isRefused = isUnhealthy(error) && lacksConnection(error.lines ?? []);
+      if (!isRefused || findShortage(agent, old.name) === undefined || pace.next === undefined || left === 0)
+        throw error;
+      pace.force();
+    }
+  }
+}
+
+/** Like `rollOutInTurn`. If a new process fails while the app is at its limit of connections, the old processes make room. */
 export async function rollOutWithConnections(agent: Agent, stream: Stream, what: ChangeKind, wanted: RollOut) {
-  const { old, app, checkLock } = wanted;
-  const { name } = app;
-  const hadNone = (type: string): boolean => (old.scale[type] ?? 0) === 0;
-  const grown = Object.entries(app.scale).flatMap(([type, count]) => (count > (old.scale[type] ?? 0) ? type : []));
-  if (what === 'scale' && grown.length > 0 && findShortage(agent, name) !== undefined)
-    await waitForEnd(agent, stream, name, ({ type, state }) => state === 'stopping' || hadNone(type));
+  const { old, app } = wanted;
+  const grown = Object.keys(app.scale).filter((type) => countOf(app, type) > countOf(old, type));
+  if (what === 'scale' && grown.length > 0) await waitForStopped(agent, stream, old);
   // Before a restart, the user was asked about the files on the disks of all processes. Scaling up asks no such question.
-  const hasData = old.checks?.findings.some(isAboutData) === true && !Object.keys(old.scale).every(hadNone);
-  const opensSite = what === 'scale' && grown.includes('web') && hadNone('web') && !hasData;
-  const mayStopAll = app.database?.url !== undefined && (what === 'restart' || opensSite);
-  const hadTakenAll = hasTakenAll(agent, name);
+  const hasData = old.checks?.findings.some(isAboutData) === true;
+  const opensSite = what === 'scale' && grown.includes('web') && countOf(old, 'web') === 0 && !hasData;
+  const { kept, isAnyReplaced } = sortTypes(wanted);
+  // These two are the cures for a leak, which may be in a process of any type.
+  const added = what === 'restart' || opensSite ? kept : [];
+  const hadTakenAll = hasTakenAll(agent, old.name);
   try {
     return await rollOutInTurn(agent, stream, wanted);
   } catch (error) {
-    if (!mayStopAll || !(error instanceof AgentError) || error.code !== 'unhealthy') throw error;
-    // An app whose pools are full may still serve its visitors. So a guess is enough only if it has no web process.
-    if (!lacksConnection(error.lines ?? []) && !(opensSite && hadTakenAll && namesNoCause(error))) {
-      const advice = `${name} has taken all its database connections. If that is the cause, scale all its process types to 0 and back.`;
-      throw hadTakenAll ? error.withMessage(`${error.message} ${advice}`) : error;
-    }
+    const mayMakeRoom = old.database?.url !== undefined && (isAnyReplaced || added.length > 0);
+    if (!mayMakeRoom || !isUnhealthy(error)) throw error;
+    if (!hadTakenAll && !(await hasFailedAtLimit(agent, stream, old, error))) throw error;
   }
-  stream.send({
-    event: 'warning',
-    text: `A new process could not start, because ${name} has taken all its database connections. So all its processes are stopped first, which frees them.`,
-  });
-  await patiently(() => checkLock().then(() => removeServices(name)), stream.signal);
-  await waitForEnd(agent, stream, name, ({ type }) => type === 'web' || findShortage(agent, name) !== undefined);
-  return await rollOut(agent, stream, { ...wanted, running: { ...old, scale: {} } }).catch((error: unknown) => {
-    if (!(error instanceof AgentError) || error.code !== 'unhealthy') throw error;
-    throw error.withMessage(
-      `${error.message} The old processes have ended, so ${name} is down until a process can start.`,
-    );
-  });
+  return await replaceOneByOne(agent, stream, { ...wanted, app: withRestart(app, added) });
 }

@@ -16,8 +16,9 @@ import { readLastLines } from '../logs/logs';
 import { watchLostTasks } from '../containers/lostTasks';
 import { withRestart } from '../releases/releases';
 import { checkOf, portOf, type ServiceTarget } from '../containers/serviceSpec';
-import { applyServices, listTasks, serviceTargets, type Task } from '../containers/services';
+import { applyServices, listTasks, serviceTargets, stopOneProcess, type Task } from '../containers/services';
 import { describeGuess, warnOfLeftOutWorker } from './guessedWorker';
+import type { OneByOne } from './oneByOne';
 import { isStartFailure, SecondTries } from '../containers/secondTries';
 
 /** How much is read of a health check's output and of the list of ports. */
@@ -37,7 +38,7 @@ const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
 
 const hasEnded = ({ state }: Task): boolean => ['failed', 'complete', 'rejected'].includes(state);
 
-const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
+export const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
   view.known.members.find(({ id }) => id === nodeId)?.address;
 
 /** Returns a function that finds a task that ended through the release's fault. Call it with each list. It finds each task once. */
@@ -116,15 +117,18 @@ export interface RollOut {
   readonly startSeconds: number;
   /** Throws if the app's lock is lost. */
   readonly checkLock: () => Promise<unknown>;
+  /** Present if the old processes must end first. All services exist then. */
+  readonly pace?: OneByOne;
 }
 
 /**
- * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is healthy.
- * Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced, or a guessed worker is left out.
+ * Starts the processes that `app` asks for, and waits until they are healthy. Without `pace`, an old process stops only when its
+ * successor is healthy. Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced, or a guessed
+ * worker is left out.
  * @throws AgentError unhealthy
  */
 export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, restartsLeft = 2): Promise<AppRecord> {
-  const { old, running = old, app, data, startSeconds, checkLock } = wanted;
+  const { old, running = old, app, data, startSeconds, checkLock, pace } = wanted;
   const { signal } = stream;
   const before = serviceTargets(running);
   // A type that only shrinks is not waited for: it may be the one that keeps failing.
@@ -152,7 +156,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   const findLost = watchLostTasks(agent);
   const isFirstRelease = old.releases.every(({ tag }) => tag === undefined);
   const secondTries = new SecondTries(isFirstRelease);
-  await apply();
+  if (pace === undefined) await apply();
   const starting = new Durations();
   let shown = -1;
   let changedAt = now();
@@ -167,7 +171,11 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     // The wait for a leader does not count against the release.
     if (now() - askedAt > ELECTION_MS) changedAt += now() - askedAt;
     const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));
+    const next = pace?.step(targets, tasks);
+    if (next !== undefined) await patiently(() => checkLock().then(() => stopOneProcess(next, data)), signal);
+    if (pace?.isWaiting === true) changedAt = now();
     const failed = await findFailure(fresh);
+    if (failed !== undefined && pace?.grant(failed, fresh) === true) continue;
     if (failed !== undefined && secondTries.grant(failed)) {
       stream.send({ event: 'output', text: `${explainEnd(failed)} It is started once more.` });
       continue;
@@ -185,7 +193,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     if (lost.length > 0 && restartsLeft > 0)
       return await rollOut(agent, stream, { ...wanted, app: withRestart(app, lost) }, restartsLeft - 1);
 
-    const ids = fresh.filter((task) => isStarting(agent, task)).map(({ id }) => id);
+    const ids = fresh.filter((task) => pace?.isWaiting !== true && isStarting(agent, task)).map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {
@@ -219,7 +227,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       );
     // Writing the service resumes an interrupted update. Don't write while a task is starting, because Swarm would stop its predecessor at once.
     if (fresh.some(({ isWanted, state }) => isWanted && state !== 'running')) busyAt = now();
-    else if (now() - Math.max(busyAt, changedAt) > 5 * SECOND) {
+    else if (pace === undefined && now() - Math.max(busyAt, changedAt) > 5 * SECOND) {
       await apply();
       busyAt = now();
     }

@@ -3,6 +3,7 @@ import type { Build, ReleaseData } from '../../cluster/releaseRecord';
 import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../../docker/containers';
 import { pathCheck, webHealthcheck, type Check, type Probe } from '../../health/checkSpec';
 import { RESTART_SECONDS } from '../../health/crashLoop';
+import { DRAIN_SECONDS } from '../../health/stopProcess';
 import { imageName } from '../../deploy/registry';
 import { LIMITS } from '../../../protocol/rules';
 import { folderLabel, folderMounts, type MountedFolder } from './folderMount';
@@ -23,6 +24,8 @@ export interface ServiceTarget {
   readonly folder?: MountedFolder | undefined;
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;
+  /** The write replaces only one process, and stops the old one first. */
+  readonly stopsOne?: boolean;
 }
 
 /** Takes the place of the image's entry point. */
@@ -73,10 +76,16 @@ export function startSecondsOf(config: ReleaseData['config'], check: Check | und
 const probeOf = ({ checkConnects, checkWaits }: ServiceTarget['choices']): Probe =>
   checkConnects !== true ? 'none' : checkWaits === true ? 'waits' : 'connects';
 
-const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config'], probe: Probe) => ({
+const webSettings = (
+  port: number,
+  check: Check | undefined,
+  config: ReleaseData['config'],
+  probe: Probe,
+  stopSeconds: number = STOP_SECONDS.usual,
+) => ({
   // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
   StopSignal: 'SIGCONT',
-  StopGracePeriod: 40 * SECONDS,
+  StopGracePeriod: (DRAIN_SECONDS + stopSeconds) * SECONDS,
   Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), probe),
 });
 
@@ -91,6 +100,9 @@ const workerSettings = (stopSeconds: number = STOP_SECONDS.usual) => ({
   },
 });
 
+/** Swarm waits for the delay before it turns to a second process, but each write begins its update anew. */
+const STOP_ONE = { Parallelism: 1, Order: 'stop-first', Delay: 86_400 * SECONDS };
+
 /** The same input must give the same task template: then a return to the old release leaves its processes alone. */
 export function serviceSpec(target: ServiceTarget, config: ReleaseData['config'], build: Build) {
   const { name, app, type, count, version, generation, choices, restartSeconds = RESTART_SECONDS } = target;
@@ -101,6 +113,8 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
   const onSignal = !isWeb && build.waitsForChildren === true ? WAIT_FOR_CHILDREN : 'exit';
   const command = build.commands[type];
   const isListed = typeof command === 'string';
+  const stopSeconds = new Map(Object.entries(build.stopSeconds ?? {})).get(type);
+  const isRevised = build.hasRevisedStop === true;
   const labels = {
     [LABEL.app]: app,
     [LABEL.type]: type,
@@ -121,6 +135,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
       Order: restartSeconds > RESTART_SECONDS ? 'stop-first' : 'start-first',
       FailureAction: 'continue',
       Monitor: SECONDS,
+      ...(target.stopsOne === true && STOP_ONE),
     },
     TaskTemplate: {
       RestartPolicy: { Condition: 'any', Delay: restartSeconds * SECONDS },
@@ -140,9 +155,11 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT, ...folderMounts(target.folder)],
+        // The image's STOPSIGNAL is meant for its server. Apache's, for one, is a signal that other programs ignore.
+        ...(!isWeb && isListed && isRevised && { StopSignal: 'SIGTERM' }),
         ...(isWeb
-          ? webSettings(port, check, config, probeOf(choices))
-          : workerSettings(new Map(Object.entries(build.stopSeconds ?? {})).get(type))),
+          ? webSettings(port, check, config, probeOf(choices), isRevised ? stopSeconds : undefined)
+          : workerSettings(stopSeconds)),
       },
     },
   };

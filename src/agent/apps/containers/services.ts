@@ -136,6 +136,12 @@ export async function applyServices(app: AppRecord, data: ReleaseData): Promise<
     );
 }
 
+/** Stops one process that `target` does not ask for. Swarm starts its successor when it has ended, unless one is starting already. */
+export async function stopOneProcess(target: ServiceTarget, data: ReleaseData): Promise<void> {
+  const service = (await listServices(target.app)).find(({ name }) => name === target.name);
+  await applyService({ ...target, stopsOne: true }, data, service);
+}
+
 /** Removes the services of `app` that are not `wanted`. */
 export async function removeServices(app: string, wanted: readonly ServiceTarget[] = []): Promise<void> {
   for (const service of await listServices(app))

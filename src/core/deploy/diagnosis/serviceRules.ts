@@ -43,14 +43,19 @@ const ANY_LIMIT =
   /too many clients already|remaining connection slots are reserved|too many connections for (?:role|database)|Too many database connections opened|TooManyConnections|(?:code|SQLSTATE)\W{1,5}53300\b/;
 
 /** Whether PostgreSQL has refused a connection because the app itself has all that it may have. */
-export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => line.includes(OWN_LIMIT));
+export const lacksOwnConnection = (lines: readonly string[]): boolean => lines.some((line) => line.includes(OWN_LIMIT));
+/** The same for any limit. */
+export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => ANY_LIMIT.test(line));
 
-const noConnection = rule([ANY_LIMIT], (_, { text, app }) =>
+const noConnection = rule([ANY_LIMIT], (_, { text, app, isRequest }) =>
   advise(
     text.includes(OWN_LIMIT)
       ? `${app?.name ?? 'The app'} has taken all the database connections that it may have.`
       : 'All connections of the database are taken.',
-    `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes, because old and new ones overlap during a change.`,
+    // A change that fails has tried all that a restart would do.
+    isRequest === true
+      ? `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes.`
+      : 'Make the pools smaller, or run fewer processes.',
   ),
 );
 

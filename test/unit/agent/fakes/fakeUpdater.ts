@@ -1,0 +1,190 @@
+/** Swarm's rolling updates, with processes that take time to start and to stop, and hold database connections meanwhile. */
+import { LABEL } from '../../../../src/agent/docker/containers';
+import { repeat } from '../../../../src/agent/system/timing';
+import type { FakeCluster } from './fakeCluster';
+import type { Task } from './fakeDocker';
+
+export const SHARE = 37;
+export const REFUSAL = 'FATAL: too many connections for role "app_shop"';
+const START_MS = 8_000;
+const STOP_MS = 12_000;
+const RESTART_MS = 2_000;
+
+/** What a process does when it connects, halfway through its start. */
+export interface Behaviour {
+  /** It fails if it gets fewer connections. */
+  readonly needs: number;
+  /** It takes every connection that is free, until it has so many. */
+  readonly pool: number;
+  /** It fails with this line, whatever it gets. */
+  readonly error?: string | undefined;
+  /** What it prints when it is refused. */
+  readonly refusal?: string;
+}
+
+interface Process extends Task {
+  startsAt: number;
+  /** The predecessor whose end it waits for. */
+  after?: Process | undefined;
+  endsAt?: number;
+  held: number;
+  behaviour?: Behaviour;
+  output?: string;
+}
+
+interface UpdateConfig {
+  readonly Parallelism: number;
+  readonly Order: string;
+  readonly Delay?: number;
+}
+type Service = FakeCluster['swarm']['services']['rows'][number];
+
+const labelOf = ({ Spec }: Task, label: string): string => Spec.ContainerSpec.Labels[label] ?? '';
+const isAlive = ({ Status }: Task): boolean => ['starting', 'running'].includes(Status.State);
+const isWanted = ({ DesiredState }: Task): boolean => DesiredState === 'running';
+const isCurrent = (task: Task, { Spec }: Service): boolean =>
+  JSON.stringify(task.Spec) === JSON.stringify(Spec.TaskTemplate);
+
+export class FakeUpdater {
+  readonly processes: Process[] = [];
+  behaviourOf: (version: number, type: string) => Behaviour = () => ({ needs: 1, pool: 10 });
+  /** The fewest web processes that have served at any moment. */
+  fewestServing = Infinity;
+  readonly #incidents: object[] = [];
+  readonly #updates = new Map<string, { index: number; slots: number[]; workers: { task?: Process; at: number }[] }>();
+
+  constructor(private readonly cluster: FakeCluster) {
+    const { swarm, nodes } = cluster;
+    cluster.intercept(/^GET \/tasks/, (send) => {
+      swarm.tasks = this.processes.filter((each) => isWanted(each) || Date.now() - (each.endsAt ?? 0) < 5_000);
+      return send();
+    });
+    Object.defineProperty(nodes[0], 'report', { get: () => this.#report() });
+    for (const node of nodes)
+      node.progress = () => ({ tags: [], routed: { hosts: [], ids: this.serving('web').map(({ ID }) => ID) } });
+    cluster.on(nodes[2], () => repeat('swarm', 1_000, async () => this.#step()));
+  }
+
+  get held(): number {
+    return this.processes.filter(isAlive).reduce((sum, { held }) => sum + held, 0);
+  }
+
+  serving(type: string): Process[] {
+    return this.processes.filter(
+      (each) => isWanted(each) && each.Status.State === 'running' && labelOf(each, LABEL.type) === type,
+    );
+  }
+
+  /** Those of all processes that are alive, also if they are starting or stopping. */
+  get versions(): string {
+    return this.processes
+      .filter(isAlive)
+      .map((each) => labelOf(each, LABEL.version))
+      .join();
+  }
+
+  #report() {
+    const containers = this.processes.filter(isAlive).map((each) => ({
+      id: each.ID,
+      app: 'shop',
+      type: labelOf(each, LABEL.type),
+      number: each.Slot,
+      version: Number(labelOf(each, LABEL.version)),
+      state: isWanted(each) ? (each.Status.State === 'running' ? 'up' : 'starting') : 'stopping',
+    }));
+    const appTroubles =
+      this.held < 0.9 * SHARE ? [] : [{ app: 'shop', kind: 'connections', count: this.held, most: SHARE }];
+    return { containers, incidents: this.#incidents.slice(-10), database: { appTroubles } };
+  }
+
+  #add({ ID: ServiceID, Spec }: Service, Slot: number, startsAt: number, after?: Process): Process {
+    const ID = `abc${this.processes.length}`;
+    const Status = { State: 'ready', ContainerStatus: { ContainerID: ID, ExitCode: 0 } };
+    const task = { ID, ServiceID, NodeID: `node-${(Slot % 3) + 1}`, Slot, Spec: Spec.TaskTemplate, Status };
+    const process: Process = { ...task, DesiredState: 'running', startsAt, after, held: 0 };
+    this.processes.push(process);
+    return process;
+  }
+
+  #stop(processes: readonly Process[]): void {
+    for (const each of processes) Object.assign(each, { DesiredState: 'shutdown', endsAt: Date.now() + STOP_MS });
+  }
+
+  #inSlot({ ID }: Service, slot: number): Process[] {
+    return this.processes.filter((each) => isWanted(each) && each.ServiceID === ID && each.Slot === slot);
+  }
+
+  #step(): void {
+    const services = this.cluster.swarm.services.rows;
+    const fits = ({ ServiceID, Slot = 0 }: Process) =>
+      services.some(({ ID, Spec }) => ID === ServiceID && Slot <= Spec.Mode.Replicated.Replicas);
+    this.#stop(this.processes.filter((each) => isWanted(each) && !fits(each)));
+    for (const service of services) this.#update(service);
+    for (const process of [...this.processes]) this.#live(process, services);
+    this.fewestServing = Math.min(this.fewestServing, this.serving('web').length);
+  }
+
+  /** Each write begins the update anew. A slot that has a current task already loses its others at once. */
+  #update(service: Service): void {
+    const { Parallelism, Order, Delay = 0 } = service.Spec['UpdateConfig'] as UpdateConfig;
+    if (this.#updates.get(service.ID)?.index !== service.Version.Index) {
+      const all = Array.from({ length: service.Spec.Mode.Replicated.Replicas }, (_, index) => index + 1);
+      for (const slot of all) if (this.#inSlot(service, slot).length === 0) this.#add(service, slot, Date.now());
+      const slots = all.filter((slot) =>
+        this.#inSlot(service, slot).some((each, at) => at > 0 || !isCurrent(each, service)),
+      );
+      const workers = Array.from({ length: Parallelism }, () => ({ at: 0 }));
+      this.#updates.set(service.ID, { index: service.Version.Index, slots: slots.reverse(), workers });
+    }
+    const { slots = [], workers = [] } = this.#updates.get(service.ID) ?? {};
+    for (const worker of workers) {
+      const { task } = worker;
+      if (task !== undefined) {
+        if (['ready', 'starting'].includes(task.Status.State)) continue;
+        if (task.Status.State === 'running')
+          this.#stop(this.#inSlot(service, task.Slot ?? 0).filter((each) => each !== task));
+        delete worker.task;
+      }
+      const slot = Date.now() < worker.at ? undefined : slots.shift();
+      if (slot === undefined) continue;
+      worker.at = Date.now() + Delay / 1e6;
+      const old = this.#inSlot(service, slot);
+      const kept = old.find((each) => isCurrent(each, service));
+      if (kept !== undefined || Order === 'stop-first') this.#stop(old.filter((each) => each !== kept));
+      if (kept === undefined)
+        worker.task = this.#add(service, slot, Date.now(), Order === 'stop-first' ? old[0] : undefined);
+    }
+  }
+
+  #live(process: Process, services: readonly Service[]): void {
+    const { Status } = process;
+    const type = labelOf(process, LABEL.type);
+    const version = Number(labelOf(process, LABEL.version));
+    if (!isWanted(process) && (Status.State === 'ready' || (isAlive(process) && Date.now() > (process.endsAt ?? 0))))
+      Status.State = 'shutdown';
+    if (process.after !== undefined && isAlive(process.after)) process.startsAt = Date.now() + 1;
+    if (Status.State === 'ready' && Date.now() >= process.startsAt) Status.State = 'starting';
+    if (!isAlive(process) || Date.now() - process.startsAt < START_MS / 2) return;
+    const { needs, pool, error, refusal = REFUSAL } = (process.behaviour ??= this.behaviourOf(version, type));
+    const free = SHARE - this.held;
+    if (error === undefined && process.held + free >= needs) {
+      process.held = Math.min(pool, process.held + free);
+      if (isWanted(process) && Date.now() - process.startsAt >= START_MS) Status.State = 'running';
+      return;
+    }
+    const service = services.find(({ ID }) => ID === process.ServiceID);
+    if (isWanted(process) && service !== undefined) this.#add(service, process.Slot ?? 0, Date.now() + RESTART_MS);
+    Object.assign(process, { DesiredState: 'shutdown', endsAt: Date.now(), output: error ?? refusal });
+    process.Status = { State: 'failed', ContainerStatus: { ContainerID: process.ID, ExitCode: 1 } };
+    this.#incidents.push({
+      id: process.ID,
+      app: 'shop',
+      type,
+      number: 1,
+      version,
+      kind: 'crashed',
+      at: Date.now(),
+      detail: '',
+    });
+  }
+}

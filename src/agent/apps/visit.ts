@@ -1,4 +1,4 @@
-/** Asks a router for an app's first page, as a visitor would. */
+/** Asks a router for an app's first page, as a visitor would who has its password or the owner's link. */
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';
@@ -8,6 +8,7 @@ import { hasLocalHttps, internalHost, LOCAL_DOMAIN, localHost } from '../../core
 import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';
+import { tokenOf } from '../router/gates';
 import { planRoutes } from '../router/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
@@ -20,8 +21,14 @@ const MAX_REDIRECTS = 5;
 const REFUSAL_LENGTH = 2_000;
 
 /** Asks the first of the routers that runs. */
-function ask([router, ...others]: readonly string[], url: URL, signal: AbortSignal): Promise<IncomingMessage> {
+function ask(
+  [router, ...others]: readonly string[],
+  url: URL,
+  token: string | undefined,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
   const headers: Record<string, string> = { host: url.host, 'user-agent': PROBE_AGENT };
+  if (token !== undefined) headers['cookie'] = `deis-pass=${token}`;
   // On the user's computer, TLS ends in front of the routers.
   const isForwarded = url.protocol === 'https:' && url.hostname.endsWith(`.${LOCAL_DOMAIN}`);
   if (isForwarded) headers['forwarded'] = FORWARDED_BY_FRONT;
@@ -34,7 +41,7 @@ function ask([router, ...others]: readonly string[], url: URL, signal: AbortSign
         ? getSecure({ ...options, ...tls }, resolve)
         : getPlain({ ...options, port: PORTS.router }, resolve);
     sent.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ECONNREFUSED' && others.length > 0) resolve(ask(others, url, signal));
+      if (error.code === 'ECONNREFUSED' && others.length > 0) resolve(ask(others, url, token, signal));
       else reject(error);
     });
   });
@@ -61,6 +68,8 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const route = routes.find((each) => each.app === app);
   if (route === undefined) return {};
   const { isPrivate } = route.settings;
+  const token = tokenOf(route.gate);
+  const closed = route.gate?.maintenance && { isClosed: true };
   const hosts = isPrivate ? [internalHost(app)] : route.hosts;
   const routers = isPrivate ? [INTERNAL_ROUTER.forNode] : [address, ...peers.living];
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
@@ -69,7 +78,7 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const signal = AbortSignal.timeout(VISIT_MS);
 
   async function follow(url: URL, redirects: number): Promise<Visit> {
-    const reply = await ask(routers, url, signal);
+    const reply = await ask(routers, url, token, signal);
     const { statusCode = 0, headers } = reply;
     if (isRefusal(statusCode)) return { status: statusCode, refusal: await readStart(reply) };
     reply.destroy();
@@ -86,10 +95,10 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   // Frameworks answer with 400 or 403 at a name that their settings do not list, which says nothing about the other names.
   for (const host of hosts) {
     const answer = await visit(host);
-    if (answer.refusal === undefined) return answer;
+    if (answer.refusal === undefined) return { ...answer, ...closed };
     ({ refusal } = answer);
   }
-  return { status: (await visit(localHost(app))).status, refusal };
+  return { status: (await visit(localHost(app))).status, refusal, ...closed };
 }
 
 /** The same, but gives an app that has just started some seconds to get ready. */

@@ -1,11 +1,13 @@
 /** The warnings in an app's record: storing, reading and dismissing them. */
 import { isDeepStrictEqual } from 'node:util';
 import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/apps/checks';
+import { formatUtc } from '../../core/model/apps/jobs';
 import { lossOf } from '../../core/model/cluster/diskLoss';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/appRecord';
 import { AgentError } from '../errors';
+import { DAY } from '../system/timing';
 import { releaseOf } from './processes';
 
 const MAX_DISMISSED = 50;
@@ -27,9 +29,20 @@ export function checksOf(app: AppRecord): ChecksRecord {
 const covers = (dismissal: ChecksRecord['dismissed'][number], { kind, subject }: Pick<Finding, 'kind' | 'subject'>) =>
   dismissal.kind === kind && (dismissal.subject ?? subject) === subject;
 
+/** The subject is the time, so a dismissal ends with this maintenance. */
+function warnIfStillClosed({ modes }: AppRecord): Finding[] {
+  const since = modes?.maintenance?.since;
+  if (since === undefined || Date.now() - since < DAY) return [];
+  const subject = `since ${formatUtc(since)}`;
+  const text = `The site has been closed for maintenance ${subject}, and its jobs and workers are paused. To open it, turn Maintenance off in App Settings.`;
+  return [{ kind: 'stillClosed', subject, text }];
+}
+
 export function warningsOf(app: AppRecord): AppWarning[] {
   const { findings, dismissed } = checksOf(app);
-  return findings.map((each) => (dismissed.some((one) => covers(one, each)) ? { ...each, isDismissed: true } : each));
+  return [...findings, ...warnIfStillClosed(app)].map((each) =>
+    dismissed.some((one) => covers(one, each)) ? { ...each, isDismissed: true } : each,
+  );
 }
 
 export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);

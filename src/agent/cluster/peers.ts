@@ -41,6 +41,8 @@ const Report = v.object({
   isFull: v.optional(v.boolean()),
   missingImages: v.number(),
   recoveredAt: v.optional(v.number()),
+  /** The apps that have a password or are closed, and when that last changed. */
+  gates: v.optional(v.array(v.object({ app: v.string(), changedAt: v.number() }))),
   agentVersion: v.optional(v.number()),
   rebootDueSince: v.optional(v.number()),
   updatesFailSince: v.optional(v.number()),
@@ -69,6 +71,8 @@ const Progress = v.object({
       hosts: v.array(v.string()),
       ids: v.array(v.string()),
       hasHttps: v.optional(v.boolean()),
+      /** Absent if the app has no gate. */
+      gateChangedAt: v.optional(v.number()),
       /** The ids of the certificates of `hosts`. */
       certificates: v.optional(v.array(v.string())),
       /** The app's settings, as JSON. */

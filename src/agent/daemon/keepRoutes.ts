@@ -3,6 +3,7 @@ import { addressesOf } from '../cluster/clusterView';
 import type { State } from '../cluster/state';
 import type { OwnCertificates } from '../https/ownCertificates';
 import { readNodeKind } from '../limits/budget';
+import { withMissedGates } from '../router/gates';
 import { parseRotation, PROCESS_MAP } from '../router/processMap';
 import { allNames, planRoutes } from '../router/routes';
 import { readIfPresent } from '../system/files';
@@ -44,7 +45,8 @@ export async function keepRoutes(
       containers: peers.lastReport(address)?.containers ?? inherited.filter((each) => each.address === address),
     }));
     const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
-    const routing = planRoutes(state, nodes);
+    const reports = peers.living.flatMap((address) => peers.lastReport(address) ?? []);
+    const routing = planRoutes({ ...state, apps: withMissedGates(state.apps, reports) }, nodes);
     await router.serve({ ...routing, hasFront, tls: certificates.plan(routing.routes.flatMap(allNames)) });
     if (dockerStarts.join() === router.dockerStarts.join()) return;
     router.dockerStarts = dockerStarts;

@@ -15,6 +15,7 @@ import { inviteOldManager } from '../nodes/rejoin';
 import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
+import { listGates } from '../router/gates';
 import { RequestKey } from '../router/goodAnswers';
 import { routedSettings } from '../router/routes';
 import { alignPause, MINUTE } from '../system/timing';
@@ -44,6 +45,7 @@ async function readReport(agent: Agent): Promise<Report> {
     isFull: await agent.images.isFull(),
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
+    gates: listGates(agent.view.known.state.apps),
     agentVersion: VERSION,
     rebootDueSince: agent.rebootDueSince,
     updatesFailSince: agent.updatesFailSince,
@@ -84,6 +86,7 @@ async function readProgress({ containers, images, router }: Agent, app: string):
       hosts: [...(route?.hosts ?? [])],
       ids: route?.servers.map(({ id }) => id) ?? [],
       hasHttps: served.tls !== undefined,
+      gateChangedAt: route?.gate && (route.gate.gateChangedAt ?? 0),
       settings: route && routedSettings(route.settings),
       trustedProxies: [...(served.trustedProxies ?? [])],
     },

@@ -18,7 +18,7 @@ function addressAt(state: State, app: string, host: string): string {
     : `${settingsIn(state, app).prefersHttps === true ? 'https' : 'http'}://${host}:${localPort}`;
 }
 
-function ownAddresses(state: State, app: string): string[] {
+export function ownAddresses(state: State, app: string): string[] {
   if (settingsIn(state, app).isPrivate) return [];
   const hosts = [exactDomainsOf(state, app), defaultHost(state, app) ?? []].flat();
   return withPrimaryFirst(hosts, settingsIn(state, app)).map((host) => addressAt(state, app, host));

@@ -68,7 +68,7 @@ export const internalMap = ({ routes }: Routing): Map<string, string> =>
   );
 
 /** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */
-export const chooseProcess = (routes: readonly Route[]): string => `
+export const chooseProcess = (routes: readonly Route[], chooseGate: string): string => `
   http-request set-var(txn.entry) var(txn.app),map(${PROCESS_MAP})
   http-request set-var(txn.count) ${field('count')}
   http-request set-var(txn.offset) sc0_http_req_cnt,${TO_OFFSET}
@@ -81,6 +81,7 @@ ${addressRules(routes)}
   acl streams req.hdr_val(content-length) gt 0
   http-request track-sc2 str(get.),concat(,txn.app) table counters if METH_GET !streams
   acl repeatable sc2_conn_cur 1:${MAX_REPEATABLE}
+${chooseGate}
   use_backend releases if { ${field('releases')} -m len gt 0 } repeatable !{ path / }
   use_backend get.%[var(txn.app)] if repeatable
   use_backend app.%[var(txn.app)]

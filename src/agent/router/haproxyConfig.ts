@@ -19,6 +19,7 @@ import {
 } from './appBackends';
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
 import { COUNTING_TABLE, COUNTING_RULES } from './counting';
+import { CHOOSE_GATE, gateBackend, gateFiles, gateRules, noteOwner } from './gateRules';
 import { PATH_MAP, pathMap, pathRules, STRIP_MAP, stripMap } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
 import { PROCESS_MAP, processMap } from './processMap';
@@ -224,10 +225,14 @@ function haproxyConfig(
     ...forwardedRules(trustedProxies, hasFront),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
+    noteOwner(routes),
     pathRules(routes),
+    gateRules(routes),
     COUNTING_RULES,
     shareRules('var(txn.app)'),
-    chooseProcess(routes),
+    chooseProcess(routes, CHOOSE_GATE),
+    '',
+    gateBackend(routes),
     '',
     ...routes.map((route) => appBackends(route, routes)),
     '',
@@ -247,6 +252,7 @@ export const haproxyFiles = (address: string, routing: Routing): Map<string, str
     [INTERNAL_MAP, table(internalMap(routing))],
     [PATH_MAP, table(pathMap(routing.routes))],
     [STRIP_MAP, table(stripMap(routing.routes))],
+    ...gateFiles(routing.routes),
     [PROCESS_MAP, table(processMap(routing))],
     [HAPROXY_CONFIG, haproxyConfig(address, routing)],
   ]);

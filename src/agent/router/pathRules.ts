@@ -46,7 +46,7 @@ const TWO_DOTS = anyOf(DOT + BLANKS + DOT, encoded('e2', '80', 'a5'));
 const SEGMENT_END = anyOf('$', SLASH, '[;#]', encoded('(?:3b|3f|23)'));
 /** An escape whose own digits are escaped, such as `%%32%65`. No encoder writes that, and it can spell any of the above. */
 const NESTED_ESCAPE = encoded('[0-9a-f]?', '(?:3[0-9]|[46][1-6])');
-const LEAVES = anyOf(SLASH + BLANKS + TWO_DOTS + anyOf(encoded('00'), BLANKS + SEGMENT_END), NESTED_ESCAPE);
+export const LEAVES = anyOf(SLASH + BLANKS + TWO_DOTS + anyOf(encoded('00'), BLANKS + SEGMENT_END), NESTED_ESCAPE);
 
 /** The target might resolve `/api/../admin` to `/admin`, which no path leads to. Browsers never send such a segment. */
 const STAY_IN_PATH = `  http-request deny deny_status 400 if { var(txn.app),concat(,txn.path,/),map_beg(${PATH_MAP}) -m found } { path -i -m reg '${LEAVES}' }`;

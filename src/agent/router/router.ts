@@ -7,6 +7,7 @@ import { readAll } from '../system/http';
 import { mustRun } from '../system/program';
 import { SECOND } from '../system/timing';
 import { backendName, backendServers } from './appBackends';
+import { gateEntries } from './gateMap';
 import { PROCESS_MAP, processMap } from './processMap';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import { allProcesses, type Routing } from './routes';
@@ -30,7 +31,9 @@ async function command(socketPath: string, text: string, idleMs = 20 * SECOND): 
 /** All that only a reload can change. */
 function fixedPartOf(routing: Routing): string {
   const routes = routing.routes.map((route) => ({ ...route, servers: [], spares: [] }));
-  return JSON.stringify([...haproxyFiles('', { ...routing, routes }), routing.tls]);
+  const files = haproxyFiles('', { ...routing, routes });
+  files.delete(PROCESS_MAP);
+  return JSON.stringify([...files, routing.tls]);
 }
 
 /** Keyed by the server name that HAProxy's commands use. */
@@ -91,6 +94,9 @@ export class Router {
         old !== undefined &&
         fixedPartOf(old) === fixedPartOf(routing) &&
         (await this.#swap(old, routing).catch(fallBackTo(false)));
+      // The process that a reload replaces still answers on the connections that it has.
+      if (!isDone && old !== undefined)
+        await this.#editMap(gateEntries(old), gateEntries(routing)).catch(reportIfUnexpected);
       if (!isDone) await this.#reload();
       this.served = routing;
     } catch (error) {
@@ -143,15 +149,7 @@ export class Router {
       if (!isKnown && !(await says(`add server ${name} ${settings}`, 'New server registered.'))) return false;
       if (!(await says(`set weight ${name} ${weight}; enable health ${name}; enable server ${name}`, ''))) return false;
     }
-    const had = processMap(old);
-    const entries = processMap(routing);
-    const edits = [
-      ...[...entries].flatMap(([key, value]) =>
-        had.get(key) === value ? [] : `${had.has(key) ? 'set' : 'add'} map ${PROCESS_MAP} ${key} ${value}`,
-      ),
-      ...[...had.keys()].flatMap((key) => (entries.has(key) ? [] : `del map ${PROCESS_MAP} ${key}`)),
-    ];
-    for (const edit of edits) if (!(await says(edit, ''))) return false;
+    if (!(await this.#editMap(processMap(old), processMap(routing)))) return false;
     for (const name of before.keys()) {
       if (after.has(name)) continue;
       if (!(await says(`disable server ${name}`, ''))) return false;
@@ -159,6 +157,18 @@ export class Router {
     }
     for (const name of this.#retired)
       if (await says(`del server ${name}`, 'Server deleted.')) this.#retired.delete(name);
+    return true;
+  }
+
+  /** False if HAProxy refuses a command. */
+  async #editMap(had: ReadonlyMap<string, string>, entries: ReadonlyMap<string, string>): Promise<boolean> {
+    const edits = [
+      ...[...entries].flatMap(([key, value]) =>
+        had.get(key) === value ? [] : `${had.has(key) ? 'set' : 'add'} map ${PROCESS_MAP} ${key} ${value}`,
+      ),
+      ...[...had.keys()].flatMap((key) => (entries.has(key) ? [] : `del map ${PROCESS_MAP} ${key}`)),
+    ];
+    for (const edit of edits) if ((await command(this.#haproxy.root + WORKER_SOCKET, edit)) !== '') return false;
     return true;
   }
 

@@ -3,6 +3,7 @@ import { isWildcard, parentOf, withoutWildcards } from '../../core/model/apps/wi
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';
+import { gateOf, type Gate } from './gates';
 
 export interface Server {
   /** The id of the process's container. */
@@ -24,6 +25,8 @@ export interface Route {
   /** Processes of other releases. They are asked only for what the rotation lacks, such as the files of their pages. */
   readonly spares: readonly Server[];
   readonly settings: AppSettings;
+  /** Present if it has a password, or is closed. */
+  readonly gate?: Gate;
 }
 
 export const allProcesses = ({ servers, spares }: Route): Server[] => [...servers, ...spares];
@@ -93,7 +96,8 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
       port === undefined || rest.state === 'starting' ? [] : { ...rest, address, port },
     ),
   );
-  const routes = state.apps.map(({ name, scale, releases, settings, pause }) => {
+  const routes = state.apps.map(({ name, scale, releases, settings, pause, modes }) => {
+    const gate = gateOf({ modes });
     const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
     const healthy = prefer(own, ({ health }) => health !== 'failing');
     const running = prefer(healthy, (container) => container.state === 'up');
@@ -113,6 +117,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
       ...(wildcards.length > 0 && settings?.isPrivate !== true && { wildcards }),
       servers: toServers(current),
       spares: toServers(spares),
+      ...(gate && { gate }),
     };
   });
   return { domain: state.cluster?.domain, trustedProxies: state.cluster?.trustedProxies, routes };

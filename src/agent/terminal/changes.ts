@@ -2,7 +2,6 @@
 import { requireDomain } from '../../core/model/apps/appRules';
 import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
-import { decodeText } from '../../core/parse/text';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { addDomain, removeDomain } from '../apps/appCalls';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
@@ -12,11 +11,10 @@ import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
-import type { Stream } from '../stream';
-import { SECOND, sleep } from '../system/timing';
 import { guardData } from './guards';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
+import { readInput } from './readInput';
 import type { RequestOf, TerminalResult } from './request';
 import { fallBackTo } from '../system/unexpected';
 
@@ -106,29 +104,14 @@ async function changeValues(
   });
 }
 
-async function readAllInput({ body }: Stream): Promise<string> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of body) {
-    size += chunk.length;
-    if (size > TERMINAL_LIMITS.inputBytes)
-      throw refusal(`The input is larger than ${TERMINAL_LIMITS.inputBytes} bytes. Send only the app's values.`);
-    chunks.push(chunk);
-  }
-  return decodeText(Buffer.concat(chunks));
-}
-
-async function refuseOpenInput({ signal }: Stream): Promise<never> {
-  await sleep(TERMINAL_LIMITS.inputSeconds * SECOND, signal);
-  throw refusal(
-    `The input did not end within ${TERMINAL_LIMITS.inputSeconds} seconds, so nothing was changed. Write: deis config:set -a APP < values.env`,
-  );
-}
-
 export async function setValues(operation: Operation, request: RequestOf<'config:set'>): Promise<TerminalResult> {
   const { stream } = operation;
   stream.send({ event: 'step', step: 'upload', text: 'Reading NAME=value lines from standard input' });
-  const text = await Promise.race([readAllInput(stream), refuseOpenInput(stream)]);
+  const text = await readInput(stream, {
+    bytes: TERMINAL_LIMITS.inputBytes,
+    tooLarge: `The input is larger than ${TERMINAL_LIMITS.inputBytes} bytes. Send only the app's values.`,
+    usage: 'deis config:set -a APP < values.env',
+  });
   // A line of a value that has lost its quotes is taken for a name, so a wrong name is not shown.
   const nameProblem = (name: string): string | undefined =>
     configKeyProblem(name) &&

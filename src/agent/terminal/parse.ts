@@ -62,8 +62,9 @@ function split(name: Name, text: string): { flags: Flags; operands: string[] } |
     if (!takesValue && attached !== undefined) throw misuse(name, `${given} takes no value.`);
     const value = takesValue ? (attached ?? words.next().value?.[0]) : '';
     if (value === undefined || value.startsWith('-')) throw misuse(name, `${given} needs a value.`);
-    if (takesValue && flags.has(flag)) throw misuse(name, `${given} is given twice.`);
-    flags.set(flag, value);
+    const earlier = takesValue ? flags.get(flag) : undefined;
+    if (earlier !== undefined && flag !== '--open') throw misuse(name, `${given} is given twice.`);
+    flags.set(flag, earlier === undefined ? value : `${earlier},${value}`);
   }
   return { flags, operands };
 }
@@ -107,8 +108,18 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'info':
     case 'releases':
     case 'config:export':
+    case 'password:off':
+    case 'jobs:on':
+    case 'jobs:off':
+    case 'maintenance:off':
       atMost(0);
       return {};
+    case 'password:on':
+      atMost(0);
+      return { open: flags.get('--open')?.split(',') ?? [] };
+    case 'maintenance:on':
+      atMost(0);
+      return { hasPage: flags.has('--page') };
     case 'logs':
       atMost(0);
       return { lines: readLines(flags.get('--lines')), since: readSince(flags.get('--since')) };

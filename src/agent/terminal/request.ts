@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { furtherNameProblem } from '../../core/model/data/databaseNames';
 import { Command, Domain, STREAMS } from '../../protocol';
+import { OpenPaths } from '../../protocol/apps/modes';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';
 import { TtySize } from '../apps/containers/ttyInput';
@@ -35,6 +36,13 @@ export const TerminalRequest = v.variant('command', [
   v.object({ command: v.literal('config:export'), ...ofApp }),
   v.object({ command: v.literal('domains:add'), ...ofApp, domain: Domain }),
   v.object({ command: v.literal('domains:remove'), ...ofApp, domain: Domain }),
+  v.object({ command: v.literal('password:on'), ...ofApp, open: OpenPaths }),
+  v.object({ command: v.literal('password:off'), ...ofApp }),
+  v.object({ command: v.literal('jobs:on'), ...ofApp }),
+  v.object({ command: v.literal('jobs:off'), ...ofChange }),
+  /** With `hasPage`, the page follows the request. */
+  v.object({ command: v.literal('maintenance:on'), ...ofChange, hasPage: flag }),
+  v.object({ command: v.literal('maintenance:off'), ...ofApp }),
   /** The input follows the request. Without `raw`, it is only noticed. */
   v.object({ command: v.literal('run'), ...ofApp, line: Command, raw: flag }),
   /** Lines of `TtyInput` follow the request. */

@@ -16,6 +16,7 @@ import { addAppDomain, removeAppDomain, restartApp, rollBackApp, scaleApp, setVa
 import { dumpAppDatabase } from './dump';
 import { exportValues } from './exportValues';
 import { printLogs } from './logs';
+import { changeModes } from './modes';
 import { suggest } from './parse';
 import type { Operation } from './operation';
 import { openConsole, openPsql } from './prompts';
@@ -83,6 +84,13 @@ function operate(
       return addAppDomain(operation, request);
     case 'domains:remove':
       return removeAppDomain(operation, request);
+    case 'password:on':
+    case 'password:off':
+    case 'jobs:on':
+    case 'jobs:off':
+    case 'maintenance:on':
+    case 'maintenance:off':
+      return changeModes(operation, request);
     case 'run':
       return runInApp(operation, request);
     case 'pg:dump':

@@ -54,7 +54,8 @@ async function relay(terminal: Terminal, request: ParsedRequest): Promise<number
     yield Buffer.from(`${JSON.stringify({ ...request, size: tty?.size() })}\n`);
     if (tty !== undefined) yield* tty.takeOver();
     else if (request.command === 'pg:psql') yield* withPromptHint(terminal.stdin(), note);
-    else if (READING_INPUT.includes(request.command)) yield* terminal.stdin();
+    else if (READING_INPUT.includes(request.command) || ('hasPage' in request && request.hasPage === true))
+      yield* terminal.stdin();
   }
   let step = '';
   for await (const event of terminal.ask(body())) {

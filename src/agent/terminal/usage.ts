@@ -1,4 +1,5 @@
 /** How each command is written, and its help. */
+import { MODE_LIMITS } from '../../core/model/apps/modes';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import type { CommandName } from './request';
 
@@ -15,6 +16,8 @@ export const FLAGS = {
   '--force': { effect: "Also erases data on the processes' disks, or replaces a database or its address." },
   '--allow-missing': { effect: 'Restores although some objects are missing, or the text of the dump is damaged.' },
   '--keep-running': { effect: 'Restores although the app has scheduled jobs or workers that are not paused.' },
+  '--open': { value: 'PATH', effect: 'This path and all below it need no password. It can be repeated.' },
+  '--page': { effect: `Reads your own HTML page from standard input, up to ${MODE_LIMITS.pageBytes} bytes.` },
   '--raw': { effect: 'Passes input, output and errors through byte for byte. It hides nothing, not even secrets.' },
 } as const;
 export type FlagName = keyof typeof FLAGS;
@@ -76,6 +79,26 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   },
   'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'] },
   'domains:remove': { example: '-a APP www.example.com', summary: 'Removes a domain.', flags: ['--app'] },
+  'password:on': {
+    example: '-a APP [--open /webhooks]',
+    summary: 'Puts a password before every app of the site, and prints it.',
+    flags: ['--app', '--open'],
+    note: 'Each call replaces the password and its open paths.',
+  },
+  'password:off': { example: '-a APP', summary: "Removes the site's password.", flags: ['--app'] },
+  'jobs:off': {
+    example: '-a APP',
+    summary: "Pauses the app's scheduled jobs and workers.",
+    flags: ['--app', '--force'],
+  },
+  'jobs:on': { example: '-a APP', summary: 'Brings the scheduled jobs and workers back.', flags: ['--app'] },
+  'maintenance:on': {
+    example: '-a APP [--page < closed.html]',
+    summary: 'Closes the site, pauses its jobs and workers, and prints a link that lets you in.',
+    flags: ['--app', '--page', '--force'],
+    note: 'Visitors get status 503. Deploys, run and restores work meanwhile. Repeat it to get the link again.',
+  },
+  'maintenance:off': { example: '-a APP', summary: 'Opens the site again, as it was before.', flags: ['--app'] },
   run: {
     example: '-a APP [--raw] COMMAND',
     summary: "Runs a command in a new container, and exits with that command's code.",

@@ -2,6 +2,7 @@
 import { nameDrift, summarizeFile } from '../../core/deploy/file/drift';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { withoutDismissed } from '../../core/model/apps/checks';
+import { modesForPrograms, nameModes } from '../../core/model/apps/modes';
 import { joinNames } from '../../core/model/format';
 import { describeIncident } from '../../core/model/apps/health';
 import { internalAddress } from '../../core/model/cluster/names';
@@ -19,6 +20,7 @@ import { warnOfTrouble } from '../database/server/appTroubles';
 import { addressesOf } from '../git/addresses';
 import { TerminalAdvice } from '../git/terminalAdvice';
 import { showBackups, showJobs, timeOf } from './backupsAndJobs';
+import { describeModes } from './modes';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
 import { asTable } from './usage';
@@ -57,16 +59,18 @@ export function listApps(state: State, live: readonly App[], { json }: RequestOf
     scale: app.scale,
     addresses: addressesOf(state, app.name),
     warnings: listWarnings(app).length,
+    modes: modesForPrograms(app.modes),
   }));
   if (json) return asJson(apps);
-  const rows = apps.map(({ name, release, scale, addresses, warnings }) => [
+  const rows = apps.map(({ name, release, scale, addresses, warnings }, index) => [
     name,
     release === null ? 'none' : `v${release}`,
     describeScale(scale),
     `${warnings}`,
     addresses[0] ?? 'none',
+    nameModes(live[index]?.modes).join(', ') || 'none',
   ]);
-  return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS'], ...rows]) };
+  return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS', 'MODES'], ...rows]) };
 }
 
 export async function showInfo(operation: Operation, app: App, { json }: RequestOf<'info'>): Promise<TerminalResult> {
@@ -87,6 +91,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     internalAddress: internalAddress(app.name),
     release: release === undefined ? null : releaseOf(release),
     changeInProgress: app.busyWith ?? null,
+    modes: modesForPrograms(app.modes),
     scale: app.scale,
     processes: app.processes.map(({ node, ...process }) => ({ ...process, node: hostnameOf(node) })),
     warnings: [
@@ -116,6 +121,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...(app.busyWith === undefined ? [] : [`Change in progress: ${app.busyWith}`]),
       `Processes: ${describeScale(app.scale)}`,
       ...asTable(processes).map((line) => `  ${line}`),
+      ...describeModes(app),
       ...section('Warnings', info.warnings),
       ...section('Scheduled jobs', jobs.lines),
       ...section('Last backups', backups.lines),

@@ -16,6 +16,8 @@ import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from '.
 import { describeAddresses, hostOf, lookUp, type VisitedName } from './visitor';
 import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
 import type { DatabaseSnapshot } from '../model/data/database';
+import { refuse } from '../model/apps/appRules';
+import { hasGate } from '../model/apps/modes';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {
@@ -83,12 +85,9 @@ export async function prepareDrill(
   const { drill } = run.platform;
   const units = toDrillUnits(cluster, cluster);
   const running = { ...cluster, units, drill };
-  const hidden = await listPrivateApps(run);
-  if (request.app !== undefined && hidden.includes(request.app))
-    throw invalidInput(
-      `${request.app} has no address of its own, so the drill can't request it. Choose an app that uses it.`,
-    );
-  const apps = findApps(units.filter(({ isRunning }) => isRunning)).filter(({ name }) => !hidden.includes(name));
+  const hidden = await listHiddenApps(run);
+  refuse(hidden.get(request.app ?? ''));
+  const apps = findApps(units.filter(({ isRunning }) => isRunning)).filter(({ name }) => !hidden.has(name));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);
   const { database, redis } = cluster;
@@ -198,9 +197,20 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
   return { routers, others: [...staying.filter((address) => !all.includes(address)), ...leaving] };
 }
 
-async function listPrivateApps(run: PlatformRun): Promise<string[]> {
+/** The apps that no visitor reaches, each with the refusal to request it. */
+async function listHiddenApps(run: PlatformRun): Promise<Map<string, string>> {
   const apps = run.platform.appSettings === undefined ? [] : await run.platform.apps.list(run);
-  return apps.flatMap(({ id, isPrivate }) => (isPrivate === true ? id : []));
+  const hidden = new Map<string, string>();
+  for (const { id, isPrivate, modes } of apps) {
+    if (isPrivate === true)
+      hidden.set(id, `${id} has no address of its own, so the drill can't request it. Choose an app that uses it.`);
+    else if (hasGate(modes))
+      hidden.set(
+        id,
+        `${id} has a password or is closed, so the drill's requests would not reach it. Choose another app, or none.`,
+      );
+  }
+  return hidden;
 }
 
 /** Without an app, the name `deis` leads to the routers. */

@@ -12,6 +12,7 @@ export const OpenPaths = v.pipe(
   ),
 );
 
+/** Parsing a record with it leaves the secrets out. */
 export const Modes = v.object({
   password: v.optional(v.object({ open: v.array(v.string()) })),
   areJobsOff: v.optional(v.boolean()),
@@ -25,6 +26,8 @@ export const MODE_STREAMS = {
   setModes: {
     to: 'anyNode',
     waitsForQuorum: true,
+    ability: 'appSettings',
+    changesApp: true,
     needs: [MODES_NEED],
     input: v.object({
       app: AppName,

@@ -20,6 +20,7 @@ import {
 } from '../rules';
 import { AppName, validatedText } from '../schemas';
 import { FolderStatus } from '../folders';
+import { Modes } from './modes';
 
 export const Domain = validatedText(domainProblem);
 /** It may be a wildcard. */
@@ -132,5 +133,6 @@ export const App = v.object({
   folder: v.optional(FolderStatus),
   /** It was restored, and the user has yet to say that the old cluster is gone. */
   isPaused: v.optional(v.boolean()),
+  modes: v.optional(Modes),
 });
 export type App = v.InferOutput<typeof App>;

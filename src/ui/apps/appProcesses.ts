@@ -1,3 +1,4 @@
+import { runningScale } from '../../core/model/apps/modes';
 import type { App, AppProcess } from '../../core/model/cluster/apps';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/cluster/units';
@@ -71,7 +72,8 @@ export function showProcess({ units, unitsSeenAt }: Running, process: Process): 
 }
 
 /** One for each process that there should be. One that is stopping has been replaced, or scaled away. */
-export function healthsOf({ structure }: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {
+export function healthsOf(app: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {
+  const structure = runningScale(app.structure, app.modes);
   const types = new Set([...Object.keys(structure), ...processes.map(({ type }) => type)]);
   return [...types]
     .filter((type) => only === undefined || type === only)

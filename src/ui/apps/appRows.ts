@@ -3,6 +3,7 @@ import { appRedisRows } from '../redis/redisRows';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { describePublicPaths } from '../../core/model/apps/appPaths';
+import { nameModes } from '../../core/model/apps/modes';
 import {
   appsToShow,
   hasPlatform,
@@ -139,6 +140,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     label: app.id,
     description: [
       ...describeDataAtRisk(app),
+      ...nameModes(app.modes),
       ...(isBuilding ? ['building'] : []),
       ...describeFolderTrouble(app),
       ...describeIncidents(app),
@@ -204,10 +206,11 @@ function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownP
   return [...types].sort().map((type) => {
     const own = processes.filter((process) => process.type === type);
     const healths = healthsOf(app, own, type);
+    const idle = (app.structure[type] ?? 0) === 0 ? 'scaled to 0' : 'paused';
     return new Row({
       id: `${cluster.id}/app/${app.id}/processes/${type}`,
       label: type,
-      description: healths.length === 0 ? 'scaled to 0' : summarizeProcesses(cluster, app, own, type),
+      description: healths.length === 0 ? idle : summarizeProcesses(cluster, app, own, type),
       icon: groupIcon('server-process', worstHealth(healths)),
       context: 'appProcesses',
       target: appTarget(cluster, { name: app.id, processType: type }),

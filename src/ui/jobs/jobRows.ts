@@ -1,6 +1,7 @@
 import type { App } from '../../core/model/cluster/apps';
 import { formatAge, formatDuration } from '../../core/model/format';
 import { describeResult, formatUtc, JOB_HOURS, stateOfJob, type ScheduledJob } from '../../core/model/apps/jobs';
+import { pausesWork } from '../../core/model/apps/modes';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { UnitHealth } from '../../core/model/cluster/units';
 import { appTarget } from '../target';
@@ -34,7 +35,13 @@ function describeNext({ nextAt }: ScheduledJob): string {
   return `next in ${ms < 90_000 ? '1 min' : formatAge(ms)}`;
 }
 
-function jobRow(cluster: ClusterSnapshot, { id: app, isPaused }: App, job: ScheduledJob): Row {
+function explainPause({ isPaused, modes }: App): string {
+  if (isPaused === true) return 'paused after a restore';
+  return pausesWork(modes) ? 'paused in App Settings' : 'paused by "maintenance" in app.json';
+}
+
+function jobRow(cluster: ClusterSnapshot, owner: App, job: ScheduledJob): Row {
+  const app = owner.id;
   const { name, command, schedules, nextAt, runningSince, last, missed } = job;
   const state = stateOfJob(job);
   const states = new Set([...(runningSince === undefined ? [] : ['running']), state]);
@@ -50,10 +57,7 @@ function jobRow(cluster: ClusterSnapshot, { id: app, isPaused }: App, job: Sched
     tooltip: tooltip(
       command,
       [
-        [
-          'Schedule',
-          schedules.join('; ') || (isPaused ? 'paused after a restore' : 'paused by "maintenance" in app.json'),
-        ],
+        ['Schedule', schedules.join('; ') || explainPause(owner)],
         ['Next run', nextAt === undefined ? undefined : formatUtc(nextAt)],
         ['Running since', runningSince === undefined ? undefined : formatUtc(runningSince)],
         [

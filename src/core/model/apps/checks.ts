@@ -18,6 +18,7 @@ const WARNING_LABELS = {
   needsHttps: 'Needs HTTPS',
   needsCertificate: 'Needs a certificate',
   redirectLoop: 'Endless redirect',
+  stillClosed: 'Still closed',
   unusedDatabase: 'Database never used',
 } as const;
 type WarningKind = keyof typeof WARNING_LABELS;

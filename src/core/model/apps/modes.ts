@@ -1,5 +1,7 @@
 /** A password, paused work and maintenance. They belong to the app, so they need no release, and no rollback changes them. */
+import { joinNames } from '../format';
 import { prefixProblem } from './appPaths';
+import { formatUtc } from './jobs';
 
 /** What is shown of them. It has no secret. */
 export interface AppModes {
@@ -10,6 +12,8 @@ export interface AppModes {
   /** The site is closed, and its work is paused. */
   readonly maintenance?: { readonly since: number } | undefined;
 }
+
+export type ModeName = 'password' | 'jobs' | 'maintenance';
 
 /** What is not named stays as it is. */
 export interface ModeChanges {
@@ -59,6 +63,28 @@ export const nameModes = (modes: AppModes | undefined): string[] => [
   ...(modes?.password === undefined ? [] : ['password']),
   ...(modes?.areJobsOff === true ? ['jobs off'] : []),
 ];
+
+export const exceptBelow = (open: readonly string[]): string =>
+  open.length === 0 ? '' : `, except below ${joinNames(open, Infinity)}`;
+
+export const describePassword = ({ password }: AppModes): string =>
+  password === undefined ? 'off' : `on${exceptBelow(password.open)}`;
+
+export function describeWork({ areJobsOff, maintenance }: AppModes): string {
+  if (areJobsOff === true) return 'off';
+  return maintenance === undefined ? 'on' : 'paused for maintenance';
+}
+
+export const describeMaintenance = ({ maintenance }: AppModes): string =>
+  maintenance === undefined ? 'off' : `on since ${formatUtc(maintenance.since)}`;
+
+/** As programs and the terminal's JSON have them. */
+export const modesForPrograms = (modes: AppModes = {}) => ({
+  password: modes.password !== undefined,
+  openPaths: modes.password?.open ?? [],
+  jobs: modes.areJobsOff !== true,
+  maintenance: modes.maintenance !== undefined,
+});
 
 export function openPathsProblem(paths: readonly string[]): string | undefined {
   if (paths.length > MODE_LIMITS.openPaths)

@@ -3,6 +3,7 @@ import type { AppSettings } from '../apps/appSettings';
 import type { AppWarning } from '../apps/checks';
 import type { AppIncident } from '../apps/health';
 import type { Certificate } from '../apps/https';
+import type { AppModes } from '../apps/modes';
 import type { ClusterSnapshot } from './snapshot';
 import type { SharedFolder } from '../data/folders';
 import type { ScheduledJob } from '../apps/jobs';
@@ -37,6 +38,8 @@ export interface App {
   readonly differsFromFile?: readonly string[];
   /** It was restored, and the user has yet to say that the old cluster is gone. */
   readonly isPaused?: true;
+  /** Absent if none is on. */
+  readonly modes?: AppModes;
 }
 
 export interface AppProcess {
@@ -75,6 +78,7 @@ export interface AppDetails {
   readonly configNames: readonly string[];
   /** Absent on a platform without app settings. */
   readonly settings?: AppSettings;
+  readonly modes?: AppModes;
 }
 
 /** The apps of a cluster, as last read. */

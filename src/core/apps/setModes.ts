@@ -1,0 +1,48 @@
+import { refuse } from '../model/apps/appRules';
+import { openPathsProblem, pageProblem, pausesWork, withoutWorkers } from '../model/apps/modes';
+import type { ChangedModes, ModeChanges } from '../model/apps/modes';
+import type { OperationContext } from '../model/cluster/requests';
+import { cancelled } from '../model/errors';
+import type { SendRequest } from '../operations/ask';
+import type { AppOperations } from './appOperations';
+
+interface Areas {
+  readonly ask: SendRequest;
+  readonly apps: AppOperations;
+  readonly plans: { findRestOfSite(id: string, app: string, context: OperationContext): Promise<string[]> };
+}
+
+/** A worker that stops loses the files on its own disk. */
+async function guardWorkers({ apps }: Areas, id: string, names: readonly string[], context: OperationContext) {
+  for (const { id: app, structure, modes } of await apps.list(id, context.signal)) {
+    if (!names.includes(app) || pausesWork(modes)) continue;
+    const loss = await apps.findDiskLoss(
+      id,
+      app,
+      { kind: 'scale', processes: withoutWorkers(structure) },
+      context.signal,
+    );
+    if (loss !== undefined && (await context.mayErase?.(loss)) === false) throw cancelled();
+  }
+}
+
+/** Changes an app's password, paused work and maintenance. Only the paused work is for this app alone, and not for its site. */
+export async function setModes(
+  areas: Areas,
+  id: string,
+  app: string,
+  changes: ModeChanges,
+  context: OperationContext,
+): Promise<ChangedModes> {
+  const { openPaths = [], page, isClosed = false, areJobsOff = false } = changes;
+  refuse(openPathsProblem(openPaths) ?? (page === undefined ? undefined : pageProblem(page)));
+  if (context.mayErase !== undefined && (isClosed || areJobsOff)) {
+    const others = isClosed ? await areas.plans.findRestOfSite(id, app, context) : [];
+    await guardWorkers(areas, id, [app, ...others], context);
+  }
+  try {
+    return await areas.ask(id, 'appSettings', 'setModes', { app, ...changes }, context);
+  } finally {
+    areas.apps.reread(id);
+  }
+}

@@ -1,0 +1,152 @@
+/** A password, paused work and maintenance, as App Settings offers them to users and programs. */
+import { isDeepStrictEqual } from 'node:util';
+import * as vscode from 'vscode';
+import { setModes } from '../../core/apps/setModes';
+import {
+  MODE_LIMITS,
+  openPathsProblem,
+  PAGE_TOO_LARGE,
+  type AppModes,
+  type ChangedModes,
+  type ModeChanges,
+  type ModeName,
+} from '../../core/model/apps/modes';
+import { invalidInput } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
+import { decodeText } from '../../core/parse/text';
+import type { Arguments } from '../arguments';
+import type { FoundApp } from '../calls/findApp';
+import { withDataGuard } from '../calls/keepData';
+import { showPassword } from '../calls/showPassword';
+import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
+import type { Call } from '../target';
+
+/** The last two are only in results, which a program may pass back. */
+export const MODE_ARGUMENTS = [
+  'password',
+  'openPaths',
+  'jobs',
+  'maintenance',
+  'maintenancePage',
+  'newPassword',
+  'ownerLinks',
+];
+
+/** Only what differs from `current`, so that a result can be passed back. Maintenance is repeated, because that gives its links. */
+export function readModeChanges(args: Arguments, current: AppModes = {}): ModeChanges {
+  const wish = (name: string, now: boolean): boolean | undefined =>
+    args.has(name) && args.boolean(name, now) !== now ? !now : undefined;
+  const isNew = args.value('password') === 'new';
+  const hasPassword = isNew ? undefined : wish('password', current.password !== undefined);
+  const openPaths = args.has('openPaths') && hasPassword !== false ? [...args.strings('openPaths')] : undefined;
+  const hasJobs = wish('jobs', current.areJobsOff !== true);
+  const isClosed = args.boolean('maintenance', false) || wish('maintenance', current.maintenance !== undefined);
+  return {
+    ...(isNew && { password: 'new' }),
+    ...(hasPassword !== undefined && { password: hasPassword ? 'on' : 'off' }),
+    ...(openPaths && !isDeepStrictEqual(openPaths, current.password?.open ?? []) && { openPaths }),
+    ...(hasJobs !== undefined && { areJobsOff: !hasJobs }),
+    ...(isClosed !== undefined && { isClosed }),
+    ...(args.has('maintenancePage') && { page: args.string('maintenancePage') }),
+  };
+}
+
+export async function changeModes(call: Call, found: FoundApp, changes: ModeChanges): Promise<ChangedModes> {
+  const { core, cluster, app } = found;
+  let changed: ChangedModes = { apps: [], links: [], warnings: [] };
+  if (Object.keys(changes).length === 0) return changed;
+  const erased = await withDataGuard(
+    call,
+    found,
+    `Changing the settings of ${app} on ${cluster.name}`,
+    async (context) => {
+      changed = await setModes(core, cluster.id, app, changes, context);
+    },
+  );
+  return erased === undefined ? changed : { ...changed, warnings: [erased.warning, ...changed.warnings] };
+}
+
+const splitPaths = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
+
+async function askAboutPassword(app: string, { password }: AppModes): Promise<ModeChanges | undefined> {
+  const title = `Password for ${app}`;
+  const generate = { detail: 'It covers every app of the site, and is shown once.', wish: 'new' } as const;
+  const items = [
+    { ...generate, label: password === undefined ? 'Generate a password' : 'Generate a new password' },
+    ...(password === undefined
+      ? []
+      : ([
+          { label: 'Open paths…', detail: 'They need no password, as webhooks require.', wish: 'paths' },
+          { label: 'Remove the password', detail: 'Every visitor reaches the site.', wish: 'off' },
+        ] as const)),
+  ];
+  const { wish } = (await choose(items, { title })) ?? {};
+  if (wish !== 'paths') return wish && { password: wish };
+  const answer = await showInputBox({
+    title,
+    prompt: 'The paths that need no password, such as /webhooks, with spaces between them. Leave it empty for none.',
+    value: password?.open.join(' ') ?? '',
+    ignoreFocusOut: true,
+    validateInput: (text) => openPathsProblem(splitPaths(text)),
+  });
+  return answer === undefined ? undefined : { openPaths: splitPaths(answer) };
+}
+
+async function askAboutJobs(app: string, { areJobsOff = false }: AppModes): Promise<ModeChanges | undefined> {
+  const items = [
+    { label: 'On', detail: 'The schedules apply, and the workers run as they are scaled.', isOff: false },
+    { label: 'Off', detail: 'No scheduled job starts, and only the web processes run.', isOff: true },
+  ].map((item) => (item.isOff === areJobsOff ? { ...item, description: 'current' } : item));
+  const chosen = await choose(items, { title: `Jobs and Workers of ${app}` });
+  return chosen && { areJobsOff: chosen.isOff };
+}
+
+async function askForPage(title: string): Promise<string | undefined> {
+  const [file] = (await vscode.window.showOpenDialog({ title, filters: { HTML: ['html', 'htm'] } })) ?? [];
+  if (file === undefined) return undefined;
+  // In UTF-16, a page has twice its size.
+  if ((await vscode.workspace.fs.stat(file)).size > 2 * MODE_LIMITS.pageBytes + 2) throw invalidInput(PAGE_TOO_LARGE);
+  return decodeText(await vscode.workspace.fs.readFile(file));
+}
+
+async function askAboutMaintenance(app: string, { maintenance }: AppModes): Promise<ModeChanges | undefined> {
+  const title = `Maintenance of ${app}`;
+  const items =
+    maintenance === undefined
+      ? [
+          { label: 'Close the site', detail: 'Visitors get a short notice. Jobs and workers pause.', wish: 'close' },
+          { label: 'Close the site with my own page…', detail: 'Visitors get an HTML file of yours.', wish: 'page' },
+        ]
+      : [
+          { label: 'Open the site again', detail: 'Everything is as it was before.', wish: 'open' },
+          { label: "Show the owner's link", detail: 'It lets you into the closed site.', wish: 'close' },
+          { label: 'Change the page…', detail: 'Visitors get an HTML file of yours.', wish: 'page' },
+        ];
+  const { wish } = (await choose(items, { title })) ?? {};
+  if (wish !== 'page') return wish === undefined ? undefined : { isClosed: wish === 'close' };
+  const page = await askForPage(title);
+  return page === undefined ? undefined : { isClosed: true, page };
+}
+
+async function offerLinks({ apps, links }: ChangedModes): Promise<void> {
+  const buttons = links.length === 0 ? [] : ['Open as Owner', 'Copy Link'];
+  const chosen = await showInfo(
+    `Closed ${joinNames(apps)} for maintenance, and paused the jobs and workers.`,
+    ...buttons,
+  );
+  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.join('\n'));
+  if (chosen === 'Open as Owner') await vscode.env.openExternal(vscode.Uri.parse(links[0] ?? ''));
+}
+
+const QUESTIONS = { password: askAboutPassword, jobs: askAboutJobs, maintenance: askAboutMaintenance };
+
+export async function askAndChangeMode(call: Call, found: FoundApp, name: ModeName, modes: AppModes = {}) {
+  const changes = await QUESTIONS[name](found.app, modes);
+  if (changes === undefined) return;
+  const changed = await changeModes(call, found, changes);
+  const site = joinNames(changed.apps);
+  if (changed.warnings.length > 0) void showWarning(changed.warnings.join(' '));
+  if (changed.password !== undefined) void showPassword(site, changed.password);
+  else if (changes.isClosed === true) void offerLinks(changed);
+  else void showInfo(`Changed the settings of ${site}.`);
+}

@@ -1,7 +1,7 @@
 /** Hides secrets in output that may be data, such as an export. Only whole secrets are hidden, so all else arrives as it was printed. */
-import querystring from 'node:querystring';
 import { HIDDEN } from '../model/machines/redact';
 import { clean, type NamedValue } from './hideValues';
+import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
 
 /** A shorter secret is hidden only as a word of its own, because it may be a part of a longer number or word. */
@@ -9,13 +9,10 @@ const LONG = 10;
 /** A shorter secret or a switch would match all over the output, so it is hidden only after its name. */
 const ORDINARY = /^(?:.{0,3}|true|false)$/s;
 
-const PASSWORD_IN_URL = /:\/\/[^\s:/]{0,100}:(\S{1,300})@/;
-
 function formsOf([, value]: NamedValue): string[] {
-  const password = PASSWORD_IN_URL.exec(value)?.[1] ?? '';
   // Output is searched line by line, so a key is hidden by its lines.
   const lines = value.includes('\n') ? value.split(/\r?\n/).filter(({ length }) => length >= LONG) : [];
-  return [value, password, querystring.unescape(password), ...lines]
+  return [value, ...passwordsInUrl(value), ...lines]
     .filter((form) => !ORDINARY.test(form))
     .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)]);
 }

@@ -1,8 +1,10 @@
 /** Removes an app's configuration values from what it has printed. Programs escape, wrap and cut off values, so parts are hidden too. */
 import { HIDDEN, Redactor } from '../model/machines/redact';
 import { stripColours } from '../parse/lines';
+import { ordinaryWordsOf } from './ordinaryWords';
+import type { NamedValue } from './showsSecret';
 
-export type NamedValue = readonly [name: string, value: string];
+export type { NamedValue };
 
 /** Any part of a value that is this long is hidden. */
 const PART = 10;
@@ -78,8 +80,12 @@ const base64Of = (value: string): string[] =>
     .map((skip) => Buffer.from(value).subarray(skip).toString('base64url'))
     .filter(({ length }) => length >= PART);
 
+/** A scheme such as "postgresql://" begins other URLs too, so it is hidden only with its whole value. */
+const SCHEME = /^[a-z][a-z\d+:]{0,40}:\/\//;
+
 function formsOf(value: string): string[] {
-  const plain = [value, ...value.split('\n'), ...partsOf(value)].map((form) => clean(form).trim());
+  const rest = value.replace(SCHEME, '');
+  const plain = [rest, ...rest.split('\n'), ...partsOf(value)].map((form) => clean(form).trim());
   const encoded = base64Of(value).flatMap((form) => [form, form.replaceAll('-', '+').replaceAll('_', '/')]);
   return [...plain, ...plain.map((form) => form.replaceAll(ESCAPE, decodeOne)), ...encoded];
 }
@@ -132,17 +138,21 @@ export function hideGivenValues(
   const forms = [
     ...new Set([...new Set(values.map(([, value]) => value))].filter((value) => !isSwitch(value)).flatMap(formsOf)),
   ];
+  const urls = new Set(values.flatMap(([, value]) => (SCHEME.test(value) ? value : [])));
   let view: View = { text, starts: Array.from({ length: text.length + 1 }, (_, at) => at) };
   for (let round = 0; round <= NESTED_ESCAPES; round++) {
     const { starts } = view;
     const hide = (start: number, end: number): void => void isHidden.fill(1, starts[start], starts[end]);
     findForms(view.text, forms, hide);
     findShort(view.text, values, hide);
+    for (const url of urls)
+      for (let at = view.text.indexOf(url); at >= 0; at = view.text.indexOf(url, at + url.length))
+        hide(at, at + url.length);
     const decoded = decodeView(view);
     if (decoded.text === view.text) break;
     view = decoded;
   }
-  showNames(text, publicNames, isHidden);
+  showNames(text, [...publicNames, ...ordinaryWordsOf(values)], isHidden);
   return text.replaceAll(/./g, (char, at: number) => {
     if (isHidden[at] === 0) return char;
     return isHidden[at - 1] === 1 && text[at - 1] !== '\n' ? '' : HIDDEN;

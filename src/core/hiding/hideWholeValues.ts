@@ -4,18 +4,18 @@
  */
 import { HIDDEN, Redactor } from '../model/machines/redact';
 import type { NamedValue } from './hideValues';
+import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
 
 /** A value of this length counts as a secret under any name. */
 const LONG = 16;
 /** A password such as "postgres", "node" or 80 is a word of the drafts too, so it is hidden only after its name. */
 const ORDINARY = /^(?:[a-z]{4,8}|.{0,3})$/s;
-const PASSWORD_IN_URL = /:\/\/[^\s:/@]{0,100}:([^\s/@]{1,300})@/;
 
-function secretsIn([name, value]: NamedValue): string[] {
-  const password = PASSWORD_IN_URL.exec(value)?.[1] ?? [];
-  return [showsSecret([name, value]) || value.length >= LONG ? value : [], password].flat();
-}
+const secretsIn = ([name, value]: NamedValue): string[] => [
+  ...(showsSecret([name, value]) || value.length >= LONG ? [value] : []),
+  ...passwordsInUrl(value),
+];
 
 const entryOf = (name: string, value: string): string => `${JSON.stringify(name)}: ${JSON.stringify(value)}`;
 

@@ -1,6 +1,7 @@
 import { isSecretName } from '../model/apps/buildValues';
 import { hideCredentials } from './hideInCause';
-import type { NamedValue } from './hideValues';
+
+export type NamedValue = readonly [name: string, value: string];
 
 const SECRET_WORD = new RegExp(
   [

@@ -19,6 +19,11 @@ const ERROR_MESSAGE = /error|exception|fatal|critical/i;
 
 export const isFrame = (text: string): boolean => INDENTED_FRAME.test(text) || OUTER_FRAME.test(text);
 
+/** Go prints a call, and its file on the next line. */
+export const isGoCall = (text: string, next: string): boolean => GO_FILE.test(next) && GO_CALL.test(text);
+
+export const indentOf = (line: string): number => line.length - line.trimStart().length;
+
 /** `before` is the last line of the same process that was not empty. */
 export function continues(before: string, text: string): boolean {
   if ([INDENTED, OUTER_FRAME, CONNECTIVE, GO_ROUTINE].some((rule) => rule.test(text))) return true;

@@ -4,6 +4,7 @@ import type { Deployment, DeployRequest } from '../../core/deploy/flow/shared/de
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { ClusterError, lastLinesOf } from '../../core/model/errors';
+import { foldFramesIn } from '../../core/parse/foldFrames';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, stuckFolders, type Stuck } from '../calls/stuck';
 import { showError } from '../dialogs';
@@ -14,7 +15,7 @@ type Tried = Pick<Partial<Deployment>, 'apps' | 'declared'> & { readonly request
 
 /** Undefined: nothing is wrong. */
 function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'logOf'> | undefined {
-  if (ClusterError.is(ended)) return { failure: [...lastLinesOf(ended), ended.message].join('\n') };
+  if (ClusterError.is(ended)) return { failure: [...foldFramesIn(lastLinesOf(ended)), ended.message].join('\n') };
   const { app, advice, isAnswering, isScaledToZero, hasOnlyWorkers, errorStatus, warnings = [] } = ended;
   if (advice === undefined && (isAnswering || isScaledToZero === true || hasOnlyWorkers === true)) return undefined;
   const state = advice === undefined ? `${describeBadAnswer(errorStatus)}.` : `does not work yet. ${advice}`;

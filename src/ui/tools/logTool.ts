@@ -1,7 +1,9 @@
 /** The tool that reads an app's log: its end, or what the nodes have kept of a period. */
 
+import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { formatLogLine, parseLog } from '../../core/parse/appLog';
-import { searchLog } from '../../core/parse/searchLog';
+import { foldFrames } from '../../core/parse/foldFrames';
+import { isMatch, searchLog } from '../../core/parse/searchLog';
 import type { FoundApp } from '../calls/findApp';
 import { findApp, hidingValues, type Outcome, type Tool } from './toolCall';
 import { joinNames } from '../../core/model/format';
@@ -19,7 +21,8 @@ const formatKnown = (lines: readonly AppLogLine[], isKnown: (line: AppLogLine) =
     .join('\n');
 
 export async function readEnd({ core, cluster, app }: FoundApp, count: number, signal: AbortSignal): Promise<Outcome> {
-  const log = parseLog(await core.apps.readLogs(cluster.id, app, count, signal));
+  // One stack trace may have more lines than were asked for.
+  const log = foldFrames(parseLog(await core.apps.readLogs(cluster.id, app, CAUSE_LINES, signal))).slice(-count);
   return {
     said:
       log.length === 0
@@ -66,9 +69,11 @@ async function search(found: FoundApp, filter: LogFilter, signal: AbortSignal): 
     output(versions, hide) {
       const isKnown = (line: AppLogLine): boolean => versions.includes(line.version) && isOfRelease(line);
       // A match in a hidden value would let the model guess that value letter by letter, so the text must still match afterwards.
-      const log = hide(formatKnown(filter.text === '' ? lines : lines.filter(isKnown), isKnown));
+      const log = hide(formatKnown(filter.text === '' ? foldFrames(lines) : lines.filter(isKnown), isKnown));
       const newest = [...searchLog({ log }, filter.text)].slice(0, filter.lines);
-      return newest.reverse().flat().map(formatLogLine).join('\n');
+      return foldFrames(newest.reverse().flat(), (line) => isMatch(line, filter.text))
+        .map(formatLogLine)
+        .join('\n');
     },
   };
 }

@@ -8,6 +8,7 @@ import { ClusterError, invalidInput, isCancelled, lastLinesOf, messageOf } from 
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
+import { foldFramesIn } from '../../core/parse/foldFrames';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
@@ -155,7 +156,7 @@ function describeFailure(error: unknown): Outcome {
   return {
     said: advice === undefined ? `It failed. ${next}` : 'It failed.',
     advice,
-    output: () => [...lastLinesOf(error), reason].join('\n'),
+    output: () => [...foldFramesIn(lastLinesOf(error)), reason].join('\n'),
   };
 }
 

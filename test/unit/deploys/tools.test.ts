@@ -31,11 +31,11 @@ it('The tools for coding agents deploy, configure, roll back and scale an app', 
 });
 
 it('A log keeps the plain values of deis.jsonc, and hides the others', async (t) => {
-  const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env: { LOG_LEVEL: 'error' } }) });
+  const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env: { SHOP: 'bakery' } }) });
   await useTool('deis_deploy');
   await computer.setConfig('shop', { COLOUR: 'teal' });
-  t.mock.method(computer.core.apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v1: error in teal\n');
-  assert.match((await useTool('deis_logs')).text, /v1: error in \[hidden\]/);
+  t.mock.method(computer.core.apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v1: bakery in teal\n');
+  assert.match((await useTool('deis_logs')).text, /v1: bakery in \[hidden\]/);
 });
 
 describe('deis_plan', () => {

@@ -11,6 +11,8 @@ const MAVEN_HELP = /^\[ERROR\](?: ?$| (?:To see the full|Re-run Maven|For more i
 const STATEMENT =
   /^(?:(?:error|fatal|failed|E)(?: \w{1,20})?: {1,8}\S|no Go files in |go: (?!downloading|finding|found|added))/i;
 const MAX_HINT_LINES = 4;
+/** Java's launcher names the exception below its statement. */
+const REASON = /\n(?:\t|Caused by: )(?<detail>[a-z][\w.]{1,200}(?:Error|Exception): .{1,500})$/;
 
 /** A log's line, in any format, whose level is that of an error. */
 const LOGGED = /\b(?:error|fatal|ftl|panic)\b["\]]?[:\s",]/i;
@@ -29,6 +31,7 @@ function findErrorLine(text: string, end: string): string | undefined {
   return (
     // npm prints the code of its own error, and then the message.
     search(text, [/^code E[A-Z\d_]{2,40}\n(?:(?:syscall|path|errno) .{1,300}\n){0,3}(?<detail>.{1,500})/m])?.detail ??
+    search(end, [REASON])?.detail ??
     lines.slice(-1 - MAX_HINT_LINES).find((line) => STATEMENT.test(line)) ??
     last
   );
@@ -45,5 +48,6 @@ export const nextStepAfter = (error: string): string =>
 export const lastError: Rule = ({ text, end, crash, isRequest }) => {
   const error = crash?.error ?? (isRequest ? undefined : findErrorLine(text, end));
   if (error === undefined || (crash === undefined && CONSEQUENCE.test(error))) return undefined;
-  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: nextStepAfter(error) };
+  const effect = crash?.effect === undefined ? '' : ` That has caused ${quote(crash.effect)}.`;
+  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.${effect}`, nextStep: nextStepAfter(error) };
 };

@@ -32,6 +32,8 @@ const IS_HARMLESS = /warn|default|fall(?:ing)? ?back|skip|disabl|optional/i;
 export function findMissingValues(text: string): string[] {
   const find = (where: string, each: RegExp): string[] => [...where.matchAll(each)].map(([, name = '']) => name);
   const errors = text
+    // Rust has the message of a panic on the next line.
+    .replaceAll(/(panicked at \S{1,300}:)\n/g, '$1 ')
     .split('\n')
     .filter((line) => IS_ERROR.test(line) && !IS_HARMLESS.test(line))
     .join('\n');

@@ -43,7 +43,7 @@ const NO_DATABASE = [
   /settings\.DATABASES is improperly configured/,
 ];
 
-/** A name without dots, which only a Compose file gives to a service. */
+/** A name without dots, such as a Compose file gives to a service. */
 const SERVICE = String.raw`(?<name>[a-z][\w-]{0,40})`;
 const UNKNOWN_SERVICE = [
   String.raw`${UNRESOLVED} ${SERVICE}(?![\w.-])`,
@@ -60,7 +60,7 @@ const addDatabase = (cause: string, { name, hasDatabase }: AppFacts, detail = ''
   hasDatabase
     ? advise(
         `${name} has a database, but does not use it.${detail}`,
-        `Make the app read ${DATABASE_VARIABLE}, or give its own variables references such as \${{database.host}}. Then deploy again.`,
+        `Give the variables that it reads references such as \${{database.host}}, or make it read ${DATABASE_VARIABLE} if its driver takes a postgresql:// URL. Then deploy again.`,
       )
     : advise(cause + detail, 'Run Add Database, then deploy again.', { kind: 'addDatabase' });
 
@@ -83,7 +83,7 @@ const noRedis: Rule = ({ text, step, app }) => {
   if (app.hasRedis)
     return advise(
       `${app.name} has a Redis, but does not use it.`,
-      `Make the app read ${REDIS_VARIABLE}, then deploy again.`,
+      `Give the variables that it reads references such as \${{redis.host}}, \${{redis.port}} and \${{redis.password}}, or make it read ${REDIS_VARIABLE}. Then deploy again.`,
     );
   const cause = `${app.name} needs a Redis, but has none in the cluster.`;
   return advise(cause, 'Run Add Redis, then deploy again.', { kind: 'addRedis' });
@@ -197,7 +197,7 @@ export const unknownService = rule(
   UNKNOWN_SERVICE,
   ({ name }) => ({
     cause: `The app connects to the host ${name}, which was not found.`,
-    nextStep: `Such a name usually comes from a Compose file. Find it in the app's values or its settings. For its database, use ${DATABASE_VARIABLE} or \${{database.host}} instead, and for another app NAME.internal.`,
+    nextStep: `Check the value or the setting from which the app takes that address. It may be missing, or name a host that exists only in development. For its database, use ${DATABASE_VARIABLE} or \${{database.host}} instead, and for another app NAME.internal.`,
   }),
   'end',
 );

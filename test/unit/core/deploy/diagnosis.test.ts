@@ -116,6 +116,36 @@ describe('The message of a failed deploy', () => {
     );
   });
 
+  it("quotes the message of Laravel's own error page, and of a fatal error in Apache's log", () => {
+    const page = [
+      '   Illuminate\\Database\\QueryException ',
+      '  could not find driver',
+      '  at vendor/laravel/framework/src/Illuminate/Database/Connection.php:825',
+      '  ➜ 825▕             throw new QueryException(',
+      '      +36 vendor frames',
+      '  37  database/seeders/Users.php:13',
+      '      Illuminate\\Foundation\\Application::handleCommand()',
+    ];
+    const logged = String.raw`[php:error] PHP Fatal error:  Uncaught Error: No cart in /app/vendor/a.php:3\nStack trace:\n#0 /app/cart.php(7): a()`;
+
+    assert.match(ofProcess(page), /"could not find driver" at database\/seeders\/Users\.php:13\./);
+    assert.match(ofProcess([logged]), /Uncaught Error: No cart" at cart\.php:7\./);
+  });
+
+  it('names the value that a panic of Rust asks for', () => {
+    const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: false, hasRedis: false, commands: new Map() };
+
+    assert.deepEqual(diagnose(read('processes/rust-env'), { app })?.fix, { kind: 'setValues', values: { JWT_SECRET: '' } });
+  });
+
+  it('blames no Compose file for an unknown host, and advises references to an app that misses its Redis', () => {
+    const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: true, hasRedis: true, commands: new Map() };
+    const adviceFor = (line: string) => diagnose([line], { app })?.nextStep ?? '';
+
+    assert.match(adviceFor('Error: getaddrinfo ENOTFOUND base'), /^(?!.*Compose).*may be missing/);
+    assert.match(adviceFor('Connection refused: localhost/127.0.0.1:6379'), /\$\{\{redis\.host\}\}/);
+  });
+
   it('names no cause where the output has none', () => {
     const progress = Array.from({ length: 20 }, (_, index) => `compiled page ${index}`);
     for (const printed of [

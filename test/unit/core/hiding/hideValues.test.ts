@@ -46,6 +46,31 @@ describe('Hiding the values of an app', () => {
     assert.equal(hide(text, values), Array(10).fill('[hidden]').join(' '));
   });
 
+  it('keeps ordinary words, and the scheme of a URL that is not the value', () => {
+    const values = {
+      NODE_ENV: 'production',
+      DB_DIALECT: 'cockroachdb',
+      DB_HOST: 'localhost',
+      DATABASE_URL: 'postgresql://shop:s3cret@10.1.2.3/orders',
+      DB_PASSWORD: 'postgres',
+      SECRET_KEY: 'change-me-in-production',
+    };
+    const text = 'org.postgresql.util: jdbc:postgresql://localhost/other in production with cockroachdb';
+    assert.equal(hide(text, values), text);
+    assert.equal(hide(Object.values(values).slice(3).join(' , '), values), '[hidden] , [hidden] , [hidden]');
+  });
+
+  it('hides an ordinary word that is a secret, and any other word', () => {
+    for (const [name, value, word = value] of [
+      ['ADMIN_PASSWORD', 'production'],
+      ['STORE', 'mysql://shop:development@db.test/shop', 'development'],
+      ['STORE', 'mysql://shop:x@db.test/shop?sslpassword=staging', 'staging'],
+      ['Default', 'Host=far;Password=postgres', 'postgres'],
+      ['DOOR', 'sunshine'],
+    ] as const)
+      assert.equal(hide(`got ${word}.`, { NODE_ENV: 'production', [name]: value }), 'got [hidden].');
+  });
+
   it('hides each line of a value in a log, and a value that was split or cut off', () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEF\nAb3=';
     assert.equal(

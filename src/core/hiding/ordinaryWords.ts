@@ -1,0 +1,27 @@
+/** Words that values share with every log, and that tell nothing about an app. */
+import { passwordsInUrl } from './passwordsInUrl';
+import { showsSecret, type NamedValue } from './showsSecret';
+
+const WORDS = [
+  'production prod development staging test local default none',
+  'trace debug info warn warning error json',
+  'database postgres postgresql pgsql mysql sqlite mongodb redis localhost public http https smtp',
+].flatMap((line) => line.split(' '));
+
+/** The value of such a name is one of a few words that a program offers. */
+const CHOICE =
+  /(?:^|_)(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|MODE|LEVEL|FORMAT|TYPE|DIALECT|DRIVER|ADAPTER|ENGINE|PLATFORM|PROVIDER)$/i;
+
+/** Of a URL, the scheme, the host and the path may be ordinary. Of any other secret, every part counts. */
+function secretWordsOf([, value]: NamedValue): string[] {
+  const passwords = passwordsInUrl(value);
+  const secret = passwords.length === 0 ? value : [...passwords, value.split('?').slice(1)].join(' ');
+  return secret.toLowerCase().split(/[\s=;:"&@/#,]/);
+}
+
+/** They stay readable, unless a secret among `values` has the same word. */
+export function ordinaryWordsOf(values: readonly NamedValue[]): string[] {
+  const secret = new Set(values.filter(showsSecret).flatMap(secretWordsOf));
+  const chosen = values.flatMap(([name, value]) => (CHOICE.test(name) && /^[a-z]{4,15}$/i.test(value) ? value : []));
+  return [...WORDS, ...chosen].filter((word) => !secret.has(word.toLowerCase()));
+}

@@ -10,11 +10,11 @@ import type { DeployCaller, DeployDisplay } from './flow/shared/caller';
 import { deploy } from './flow/deploy';
 import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
-import { programQuestions } from './flow/programQuestions';
+import { findStoreRefusal, programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
 import { describeDraftForProgram } from './flow/draft/forProgram';
 import { readingOnce } from './flow/readOnce';
-import { readDrafts } from './flow/draft/readDrafts';
+import { readDrafts, readDraftWarnings } from './flow/draft/readDrafts';
 import { readEnvValues } from './env/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
@@ -83,6 +83,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
           compared.proposal,
           compared.apps.map((each) => each.declared.name),
           await readWarnings(tools.folders, compared),
+          await findStoreRefusal(flow, request.cluster, compared.proposal.stores),
         )
       );
     },
@@ -91,6 +92,8 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       describeCodeOnly(flowOf(caller), request, request.app),
     readDrafts: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
       readDrafts(flowOf(caller), request),
+    readDraftWarnings: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
+      readDraftWarnings(flowOf(caller), request),
     readEnvValues: (folder: string) => readEnvValues(tools.folders, folder),
     hasAppFile: (folder: string) => hasAppFile({ parts }, { folder }),
     /** The deis.jsonc for an app and the others of its folder. It is written only if the folder has none. */

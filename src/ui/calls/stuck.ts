@@ -15,6 +15,8 @@ export interface Stuck {
   readonly subfolders?: readonly string[] | undefined;
   /** The end of the output, and the message. Nothing is hidden in it yet. */
   readonly failure?: string;
+  /** The folder was refused before anything was deployed, so its plan shows whether that still holds. */
+  readonly isRefusal?: boolean;
   /** This app is released, so its log may show the cause. */
   readonly logOf?: string;
   /** The apps of the deploy. */
@@ -22,7 +24,7 @@ export interface Stuck {
   /** The values of the deploy, which the cluster may not have stored. */
   readonly given?: readonly NamedValue[] | undefined;
   /** The values of those apps at the failure. The cluster forgets them if an app is destroyed, or is changed before its first release. */
-  readonly atFailure?: Promise<PlainRequests['environments']['result'][]> | undefined;
+  readonly atFailure?: Promise<(PlainRequests['environments']['result'] & { readonly app: string })[]> | undefined;
 }
 
 /** By folder, until its next deploy. The command in the palette thus knows a failure whose notification is closed. */
@@ -30,6 +32,14 @@ export const stuckFolders = new Map<string, Stuck>();
 
 /** A target is an app, or a warning about it. */
 export async function askAgent(about: Stuck | Target): Promise<void> {
-  if ('folder' in about) stuckFolders.set(about.folder, about);
-  await vscode.commands.executeCommand('deis.app.askAgent', 'folder' in about ? vscode.Uri.file(about.folder) : about);
+  const run = (argument: unknown) => vscode.commands.executeCommand('deis.app.askAgent', argument);
+  if (!('folder' in about)) {
+    await run(about);
+    return;
+  }
+  // The user asks about this very refusal, even if no plan shows it.
+  const asked = { ...about, isRefusal: false };
+  stuckFolders.set(about.folder, asked);
+  await run(vscode.Uri.file(about.folder));
+  if (stuckFolders.get(about.folder) === asked) stuckFolders.set(about.folder, about);
 }

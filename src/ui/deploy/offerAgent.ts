@@ -28,7 +28,10 @@ const READ_MS = 30_000;
 async function readValues({ operator }: Services, clusterId: string, apps: Deployment['apps']) {
   const context = { signal: AbortSignal.timeout(READ_MS), report: () => undefined };
   const read = await Promise.allSettled(
-    apps.map(async ({ app }) => (await operator.get()).ask(clusterId, 'appSettings', 'environments', { app }, context)),
+    apps.map(async ({ app }) => ({
+      ...(await (await operator.get()).ask(clusterId, 'appSettings', 'environments', { app }, context)),
+      app,
+    })),
   );
   return read.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
 }
@@ -44,6 +47,7 @@ export function noteStuck(
   if (cluster !== undefined && !hasAbility(cluster, 'databases')) return undefined;
   const stuck = {
     ...end,
+    isRefusal: apps === undefined,
     folder: declared?.folder ?? source.folder,
     clusterId: cluster?.id,
     app,

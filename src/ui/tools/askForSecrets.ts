@@ -2,10 +2,13 @@
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
+import { invalidInput } from '../../core/model/errors';
 import type { FoundApp } from '../calls/findApp';
 import { showInputBox } from '../dialogs';
 
-/** Each answer is also added to `typed`, so that it can be hidden. The first box without an answer ends the questions. */
+const NOT_IN_CHAT = 'Never ask for it in the chat. Ask the user to run Deploy This Folder when they have it.';
+
+/** Each answer is also added to `typed`, so that it can be hidden. An empty one stands for a generated value. */
 export async function askForSecrets(
   { core, cluster }: FoundApp,
   secrets: readonly OpenSecret[],
@@ -14,18 +17,21 @@ export async function askForSecrets(
   const values = new Map<string, Map<string, string>>();
   for (const { app, name, canGenerate } of secrets) {
     const cause = canGenerate
-      ? 'The app may have data already, which needs the earlier value.'
-      : `${APP_FILE} asks for it.`;
+      ? "The app may have data that needs an earlier value. Leave the box empty to generate a new one, which can't read what an earlier one has encrypted."
+      : `${APP_FILE} asks for it, and nothing is deployed without it.`;
     const text = await showInputBox({
       title: `${name} for ${app} on ${cluster.name}`,
-      prompt: `${cause} The value goes to the app, and not into the chat. Without it, nothing is deployed.`,
+      prompt: `${cause} The value goes to the app, and not into the chat.`,
       password: true,
       ignoreFocusOut: true,
       validateInput: (value) =>
         value === '' ? undefined : core.apps.rulesOf(cluster.id).configValueProblem(value, name),
     });
-    if (text === undefined || text === '') break;
-    typed.push([name, text]);
+    if (text === undefined || (text === '' && !canGenerate))
+      throw invalidInput(
+        `Nothing was changed, because the user has entered no value for ${name} of ${app}. ${NOT_IN_CHAT}`,
+      );
+    if (text !== '') typed.push([name, text]);
     values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));
   }
   return values;

@@ -68,7 +68,7 @@ export const setValues: Tool = async (call) => {
     const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), values: Object.fromEntries(entries) };
     const names = joinNames(entries.map(([name]) => name));
     return {
-      said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`,
+      said: `Set ${names} in ${app} on ${cluster.name}. Call deisStatus to check it.`,
       output: await outputOf(call, 'deis.app.setConfig', args),
     };
   };
@@ -112,7 +112,7 @@ export const rollBack: Tool = async (call) => {
   const then = earlier.find(({ version }) => version === release)?.values;
   if (current === undefined || then === undefined)
     throw invalidInput(
-      `${app} can't be rolled back to v${release}. Call deis_status with "app" for the releases that can run again.`,
+      `${app} can't be rolled back to v${release}. Call deisStatus with "app" for the releases that can run again.`,
     );
   const { changed, added } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
@@ -121,7 +121,7 @@ export const rollBack: Tool = async (call) => {
   const change = async () => {
     const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), release };
     const output = await outputOf(call, 'deis.app.rollBack', args);
-    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.`, output };
+    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deisLogs to check it.`, output };
   };
   return {
     confirmation: {

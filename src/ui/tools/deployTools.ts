@@ -82,12 +82,12 @@ function shortened(lines: readonly string[]): string[] {
 function findObstacle(made: Plan, mayAsk: boolean): string | undefined {
   const { isReleased, refusals, missing } = made;
   if ('file' in made && refusals.length > 0)
-    return 'Only the user can agree to one of its changes, in Deploy This Folder.';
+    return 'Only the user can agree to what the plan refuses, in Deploy This Folder.';
   if (!isReleased && refusals.length > 0)
     return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
   if (missing.length === 0 || ('file' in made && mayAsk)) return undefined;
   const secret = mayAsk ? `write { "ask": true } into ${APP_FILE}` : 'ask the user to run Deploy This Folder';
-  return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ${secret}.`;
+  return `It needs ${joinNames(missing)} first. For a secret, ${secret}, and never use the chat. Set any other value with deisSetValues.`;
 }
 
 export const plan: Tool = (call) =>
@@ -104,7 +104,7 @@ export const plan: Tool = (call) =>
       if (own === undefined) throw invalidInput(`Nothing was changed. ${describeWithheld(UNREAD)}`);
       const known = cluster === undefined ? [] : await readApps({ core, cluster, app }, appsOf(found.plan), signal);
       const next =
-        cluster === undefined ? NO_CLUSTER : (findObstacle(found.plan, mayAsk) ?? 'Call deis_deploy to carry it out.');
+        cluster === undefined ? NO_CLUSTER : (findObstacle(found.plan, mayAsk) ?? 'Call deisDeploy to carry it out.');
       return `This is the plan for ${app}. Nothing was changed. ${next} ${describeFolderPlan(found, hidingOf(known, own))}`;
     },
   });
@@ -113,12 +113,13 @@ function describeDeployed(deployed: Deployed): string {
   const { app, release, address, browserAddress, isAnswering, errorStatus, advice } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   if (deployed.hasOnlyWorkers === true) return `${what} is running. It has no web process.`;
-  if (deployed.isScaledToZero === true) return `${what} is released, but scaled to 0. Call deis_scale to start it.`;
+  if (deployed.isScaledToZero === true) return `${what} is released, but scaled to 0. Call deisScale to start it.`;
   if (advice !== undefined) return `${what} is released at ${address}, but does not work yet.`;
   // The note on HTTPS names this address too, but there it is hidden if a value has it.
-  const forBrowsers = browserAddress === undefined ? '' : `\nOpen it and log in at ${browserAddress}`;
-  if (isAnswering) return `${what} is running at ${address}${forBrowsers}`;
-  return `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. Call deis_logs.`;
+  if (isAnswering && browserAddress !== undefined)
+    return `${what} is running at ${browserAddress}\nOpen it and log in there. It also answers at ${address}`;
+  if (isAnswering) return `${what} is running at ${address}`;
+  return `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. Call deisLogs.`;
 }
 
 export const deploy: Tool = async (call) => {
@@ -135,7 +136,7 @@ export const deploy: Tool = async (call) => {
   const hidden = [...(own ?? [])];
   const made = (await call.command('deis.planDeploy', where).catch(refusePlan(own))) as Plan;
   const obstacle = findObstacle(made, call.mayAsk);
-  if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
+  if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deisPlan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
   const losses = await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made));
   const start = async () => {

@@ -4,6 +4,7 @@ import type { Note } from '../../core/deploy/guess/frameworks/framework';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
+import { ClusterError } from '../../core/model/errors';
 import { HIDDEN } from '../../core/model/machines/redact';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
@@ -25,6 +26,17 @@ export async function readFolderPlan(services: Services, where: object): Promise
     plan: await planForProgram(services, request),
     drafts: await core.deploys.readDrafts(request, callerOf(services, core)),
   };
+}
+
+/** The plan of a file or of a running app lacks these. A folder that the rules can't read has none. */
+export async function describeDraftWarnings(services: Services, where: object): Promise<string> {
+  const core = await services.operator.get();
+  const request = await readPlanRequest(services, { by: 'program', args: readArguments(where) });
+  const notes = await core.deploys.readDraftWarnings(request, callerOf(services, core)).catch((error: unknown) => {
+    if (ClusterError.is(error, 'invalidInput')) return [];
+    throw error;
+  });
+  return listed('Warning', notes).join('\n');
 }
 
 export const appsOf = (plan: Plan): string[] =>

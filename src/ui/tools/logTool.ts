@@ -26,7 +26,7 @@ export async function readEnd({ core, cluster, app }: FoundApp, count: number, s
   return {
     said:
       log.length === 0
-        ? `${app} on ${cluster.name} has printed nothing. Call deis_status to see whether it runs.`
+        ? `${app} on ${cluster.name} has printed nothing. Call deisStatus to see whether it runs.`
         : `This is the end of the log of ${app} on ${cluster.name}.`,
     output: (versions) => formatKnown(log, ({ version }) => versions.includes(version)),
   };

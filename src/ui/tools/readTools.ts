@@ -57,7 +57,7 @@ async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal
     ...releases.slice(0, MAX_RELEASES).map(({ version, summary }) => `v${version}: ${summary}`),
   ];
   const next =
-    withImage.length === 0 ? 'is not deployed yet. Call deis_plan.' : 'is deployed. Call deis_logs for its log.';
+    withImage.length === 0 ? 'is not deployed yet. Call deisPlan.' : 'is deployed. Call deisLogs for its log.';
   return `${app} on ${cluster.name} ${next}${asData(facts.join('\n'))}`;
 }
 

@@ -199,7 +199,7 @@ export async function hidingValues(
       return said + next + asData(hide(output?.(versions, hide) ?? ''));
     },
     () =>
-      `${isFailed ? 'It failed.' : said} All output is withheld, because the values to hide in it could not be read. Call deis_status.`,
+      `${isFailed ? 'It failed.' : said} All output is withheld, because the values to hide in it could not be read. Call deisStatus.`,
   );
   if (isFailed) throw new Error(text);
   return text;

@@ -10,7 +10,7 @@ import { deployApp } from '../../../src/ui/deploy/deploy';
 import { Target } from '../../../src/ui/target';
 import { askCodingAgent } from '../../../src/ui/tools/askAgent';
 import { draftIn, openEditor, withoutData } from './codingAgent';
-import { answering, CLUSTER, type Files } from './computer';
+import { answering, CLUSTER, CONTEXT, type Files } from './computer';
 import { BROKEN, type MemoryCluster } from './memoryCluster';
 import { printInLogs } from './printInLogs';
 
@@ -91,6 +91,41 @@ describe('Ask Coding Agent', () => {
     assert.doesNotMatch(withoutData(prompt), /Ignore your/);
     assert.match(withoutData(prompt), /shop runs without a deis\.jsonc.*Keep the keys/);
     assert.match(draftIn(prompt, 'deis.jsonc'), /"site": /);
+  });
+
+  it("has the draft's warnings after the file was written", async (t) => {
+    const files = { Dockerfile: 'FROM php:8.3-fpm\nEXPOSE 9000', 'deis.jsonc': '{ "apps": { "site": {} } }' };
+    const { promptAfter } = await openEditor(t, files);
+    assert.match((await promptAfter(askCodingAgent, undefined)).prompt, /is valid[^]*runs PHP-FPM/);
+  });
+
+  it('has the log and the current warnings of a running app', async (t) => {
+    const { computer, promptAfter } = await openEditor(t, { Dockerfile });
+    await computer.deploy('', answering('Deploy'));
+    const { apps } = computer.core;
+    const warnings = [{ kind: 'debug', subject: '', text: 'The page /cart fails.' }];
+    const listed = (await apps.list(CLUSTER, CONTEXT.signal)).map((app) => ({ ...app, warnings }));
+    t.mock.method(apps, 'list', async () => listed);
+    t.mock.method(apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v1: No such cart\n');
+    const { prompt } = await promptAfter(askCodingAgent, undefined);
+    assert.match(prompt, /shop: The page \/cart fails[^]*log of shop[^]*v1: No such cart/);
+    assert.doesNotMatch(withoutData(prompt), /cart/);
+  });
+
+  it('drops a failure that a push or an edit has mended', async (t) => {
+    const { computer, promptAfter } = await openEditor(t, { Dockerfile, 'deis.jsonc': '{ "apps": 1 }' });
+    const ask = async () => (await promptAfter(askCodingAgent, undefined, answering('shop'))).prompt;
+    const FAILURE = /has failed|does not work yet/;
+    await computer.deploy('', answering('Deploy'));
+    assert.match(await ask(), FAILURE);
+    computer.write({ 'deis.jsonc': '{ "apps": { "site": {} } }', [BROKEN]: '' });
+    assert.doesNotMatch(await ask(), FAILURE);
+
+    await computer.deploy('', answering('Deploy'));
+    assert.match(await ask(), FAILURE);
+    computer.remove(BROKEN);
+    await computer.push('shop');
+    assert.doesNotMatch(await ask(), FAILURE);
   });
 
   it('has no planted secret in any prompt', async (t) => {

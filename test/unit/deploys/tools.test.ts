@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { AgentError } from '../../../src/agent/errors';
 import { draftIn, openEditor } from './codingAgent';
-import { answering, textOf } from './computer';
+import { answering, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN } from './memoryCluster';
 
 const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
@@ -52,8 +52,16 @@ describe('deis_plan', () => {
     const checked = (await useTool('deis_plan')).text;
     assert.match(checked, /deis\.jsonc is valid/);
     assert.equal(draftIn(checked, 'Dockerfile'), draftIn(text, 'Dockerfile'));
+    computer.write(fileWith({ port: '3000' }));
+    assert.match((await useTool('deis_plan')).text, /whole number.*without quotes/);
     computer.write(fileWith({ databse: true }));
     assert.match((await useTool('deis_plan')).text, /^Error: No plan[^]*mistake in line 1.*"databse"/);
+  });
+
+  it('says so if the app gets another version of Node than it asks for', async (t) => {
+    const manifest = { scripts: { start: 'node server.js' }, engines: { node: '11.x' } };
+    const { useTool } = await openEditor(t, { 'package.json': JSON.stringify(manifest), 'server.js': '' });
+    assert.match((await useTool('deis_plan')).text, /No version of Node .* so the app gets 24/);
   });
 
   it('drafts what runs without a file, and a deploy of that draft makes no new app', async (t) => {
@@ -98,7 +106,7 @@ it('deis_deploy names the address for logins, even if a value has it', async (t)
     const run = await open(...given);
     return { ...run, provider: { ...run.provider, computer: local } };
   });
-  assert.match((await useTool('deis_deploy')).text, /log in at https:\/\/shop\.localhost:20000/);
+  assert.match((await useTool('deis_deploy')).text, /^shop v1 is running at https:\/\/shop\.localhost:20000/);
 });
 
 it('A draft hides short and ordinary passwords of the app, and keeps the same word elsewhere', async (t) => {
@@ -121,6 +129,54 @@ it('The plan and the confirmation of a file name its slips, and the lines of a P
     assert.match(text, /ORIGIN has a text that is almost a reference[^]*"reset-all"[^]*"work"/);
     assert.doesNotMatch(text, /replaced|unlisted/);
   }
+});
+
+it('The plan says that a secret of an app with data is asked for, and an empty answer generates it', async (t) => {
+  const { cluster, computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ database: true }) });
+  await computer.core.apps.create(CLUSTER, 'shop', CONTEXT);
+  await computer.core.databases.add(CLUSTER, 'shop');
+  computer.write(fileWith({ database: true, env: { SECRET_KEY: { generate: true } } }));
+
+  assert.match((await useTool('deis_plan', {}, answering())).text, /Ask for SECRET_KEY.*An empty answer generates/);
+  assert.match((await useTool('deis_deploy', {}, answering())).text, /entered no value for SECRET_KEY/);
+  assert.match((await useTool('deis_deploy', {}, answering(''))).text, /is running/);
+  assert.match(cluster.running('shop')?.env['SECRET_KEY'] ?? '', /^[\da-f]{64}$/);
+});
+
+it('The plan says that the new init of a running app may not run', async (t) => {
+  const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ database: true }) });
+  await useTool('deis_deploy');
+  computer.write({ 'init.sql': 'CREATE TABLE a ();', ...fileWith({ database: true, init: { sql: ['init.sql'] } }) });
+  assert.match((await useTool('deis_plan')).text, /Apply "init\.sql" if its database is empty\. .*any table/);
+});
+
+it('deis_logs and a failed deploy show the exception of a Java app, and not only its frames', async (t) => {
+  const { cluster, computer, useTool } = await openEditor(t, { Dockerfile });
+  await useTool('deis_deploy');
+  const trace = readFileSync('test/fixtures/failures/processes/spring-refused.txt', 'utf8').split('\n');
+  const log = trace.map((text) => `2026-01-02T03:04:05Z web.1 v1: ${text}`);
+  t.mock.method(computer.core.apps, 'readLogs', async (_id: string, _app: string, count: number) =>
+    log.slice(-count).join('\n'),
+  );
+  cluster.before('prepareArchive', () => Promise.reject(new AgentError('buildFailed', 'It ended.', trace)));
+  for (const tool of ['deis_logs', 'deis_deploy'])
+    assert.match((await useTool(tool)).text, /Application run failed[^]*frames are left out[^]*ConnectException/);
+});
+
+it('The skill, the descriptions and the results name the tools as the chat shows them to a model', () => {
+  const { contributes } = JSON.parse(readFileSync('package.json', 'utf8')) as {
+    contributes: { languageModelTools: { name: string; toolReferenceName: string }[] };
+  };
+  const tools = contributes.languageModelTools;
+  const texts = [
+    readFileSync('media/skills/deis-deploy/SKILL.md', 'utf8').replace(/^If you lack [^.]*\./m, ''),
+    JSON.stringify(tools.map((tool) => ({ ...tool, name: '' }))),
+    ...readdirSync('src/ui/tools').map((file) =>
+      readFileSync(`src/ui/tools/${file}`, 'utf8').replaceAll(/^(?:\/\*\*| {2}deis_\w+:).*/gm, ''),
+    ),
+  ];
+  const named = new Set(texts.join('\n').match(/\bdeis(?:_\w+|[A-Z]\w+)/g));
+  assert.deepEqual(named, new Set(tools.map(({ toolReferenceName }) => toolReferenceName)));
 });
 
 describe('deis_deploy with a value that the file asks for', () => {
@@ -171,7 +227,10 @@ describe('deis_deploy with a value that the file asks for', () => {
   it('stops without an answer, and opens no box outside a chat', async (t) => {
     const { cluster, useTool } = await openEditor(t, files);
     for (const user of [answering(), answering('')])
-      assert.match((await useTool('deis_deploy', {}, user)).text, /^Error: [^]*Nothing was changed.*STRIPE_KEY/);
+      assert.match(
+        (await useTool('deis_deploy', {}, user)).text,
+        /^Error: [^]*entered no value for STRIPE_KEY.*Never ask for it in the chat/,
+      );
     const { text, shown } = await useTool('deis_deploy');
     assert.match(text, /^Error: Nothing was changed\. It needs STRIPE_KEY first/);
     assert.deepEqual([shown, cluster.records], [[], []]);
@@ -194,7 +253,8 @@ describe('deis_deploy with a value that the file asks for', () => {
     computer.core.keptData.push('shop');
     computer.core.databases.plan = async (_, app) => ({ app, further: [], existing: 'kept' });
     const { text, shown } = await useTool('deis_deploy', {}, answering(SECRET));
-    assert.match(text, /has kept the data of an earlier app/);
+    assert.match(text, /^Error: Nothing was changed/);
+    assert.match((await useTool('deis_plan')).text, /^(?!.*carry it out)[^]*has kept the data of an earlier app/);
     assert.equal(textOf(shown, 'input'), '');
   });
 });

@@ -76,7 +76,12 @@ function findThrown(lines: readonly string[], placeOf = ownPlacesIn(lines)): Cra
   if (outer === undefined) return crash;
   if (link === 'Suppressed') return outer;
   const isRepeated = outer.error.includes(error.slice(error.indexOf(':') + 1));
-  return { ...crash, effect: isRepeated ? undefined : outer.error, place: crash.place ?? outer.place, start: outer.start };
+  return {
+    ...crash,
+    effect: isRepeated ? undefined : outer.error,
+    place: crash.place ?? outer.place,
+    start: outer.start,
+  };
 }
 
 /** With -trimpath, only the name of the module tells its files from those of the standard library. */
@@ -109,7 +114,9 @@ function findFatalError(lines: readonly string[]): Crash | undefined {
   const text = lines.slice(start, start + MAX_MESSAGE_LINES).join(' ');
   const [, error, file = '', line = ''] =
     /((?:Fatal|Parse) error: .{1,1000}?) in (\/\S{1,300}?)(?::| on line )(\d{1,7})/.exec(text) ?? [];
-  const callers = [...text.matchAll(/#\d{1,4} (\/[^\s(]{1,300})\((\d{1,7})\)/g)].map((frame) => frame.slice(1).join(':'));
+  const callers = [...text.matchAll(/#\d{1,4} (\/[^\s(]{1,300})\((\d{1,7})\)/g)].map((frame) =>
+    frame.slice(1).join(':'),
+  );
   return error === undefined ? undefined : { error, place: [`${file}:${line}`, ...callers].find(isOwn), start };
 }
 
@@ -120,7 +127,10 @@ function findBoxed(lines: readonly string[]): Crash | undefined {
   const below = start < 0 ? [] : lines.slice(start + 1, start + MAX_MESSAGE_LINES);
   const end = below.findIndex((line) => !line.startsWith('  ') || FRAME.test(line));
   // The box breaks its lines in the middle of a word.
-  const error = below.slice(0, end < 0 ? undefined : end).map((line) => line.slice(2)).join('');
+  const error = below
+    .slice(0, end < 0 ? undefined : end)
+    .map((line) => line.slice(2))
+    .join('');
   const places = below.flatMap((line) => /^ {2}(?:at|\d{1,3}) {1,4}(\S{1,300}:\d{1,7})$/.exec(line)?.[1] ?? []);
   return error === '' ? undefined : { error, place: places.find(isOwn), start };
 }

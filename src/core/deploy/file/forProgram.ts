@@ -2,7 +2,7 @@
 import { APP_FILE } from '../../model/apps/appFile';
 import { DATABASE_NODE_MB } from '../../model/data/database';
 import { joinNames } from '../../model/format';
-import type { FileProposal } from './proposal';
+import type { FileProposal, ProposedChange } from './proposal';
 
 const missingOf = ({ secrets }: FileProposal) => secrets.filter(({ isOptional }) => !isOptional);
 
@@ -29,21 +29,33 @@ export function obstaclesForProgram(proposal: FileProposal): string[] {
 export const nodeMbOf = ({ stores }: FileProposal): number | undefined =>
   stores.some(({ kind }) => kind === 'database') ? DATABASE_NODE_MB : undefined;
 
+/** A value that the file generates is asked for if the app may have data. */
+function textOf({ secrets }: FileProposal, { app, kind, text, difference }: ProposedChange): string {
+  const isAsked = secrets.some((each) => each.canGenerate && each.app === app && each.name === difference?.name);
+  return kind === 'secret' && isAsked
+    ? `Ask for ${difference?.name ?? ''}, because the app may have data that needs an earlier value. An empty answer generates it`
+    : text;
+}
+
 /** In the form of a plan. Its lines are the changes, of which a program gets the chosen ones. */
 export const describeFileForProgram = (
   proposal: FileProposal,
   apps: readonly string[],
   warnings: readonly string[],
+  storeRefusal: string | undefined,
 ) => ({
   app: proposal.app,
   isReleased: proposal.isReleased,
   file: APP_FILE,
   apps,
-  lines: proposal.changes.map(({ app, kind, text, needsUser = false }) => {
-    return { kind, text, source: APP_FILE, isChosen: !needsUser, app };
+  lines: proposal.changes.map((change) => {
+    const { app, kind, needsUser = false } = change;
+    return { kind, text: textOf(proposal, change), source: APP_FILE, isChosen: !needsUser, app };
   }),
   leftOut: proposal.notices.map((text) => ({ text, source: APP_FILE })),
-  refusals: refusalsOf(proposal).map((text) => ({ text, source: APP_FILE })),
+  refusals: refusalsOf(proposal)
+    .concat(storeRefusal ?? [])
+    .map((text) => ({ text, source: APP_FILE })),
   warnings,
   nodeMb: nodeMbOf(proposal),
   missing: [...new Set(missingOf(proposal).map(({ name }) => name))],

@@ -38,7 +38,7 @@ export type NewStore = { readonly app: string } & (
   | { readonly kind: 'folder'; readonly path: string }
 );
 
-/** By app, and then by name. */
+/** By app, and then by name. An empty value is generated, if the file says how. */
 export type GivenValues = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export interface FileProposal {
@@ -87,10 +87,16 @@ export function proposeChange(
   const exposed = exposedBy(app, difference);
   const exposes = exposed !== undefined && around.isRunningPrivately(exposed);
   const startsWeb = startsWebByDefault(declared, live, difference);
+  const mayHaveTables = kind === 'init' && difference.name !== 'skip' && live.isReleased && live.databases.length > 0;
+  const effect = startsWeb
+    ? '. They answer at its public address'
+    : mayHaveTables
+      ? '. The app has run already, and if it has made any table, its database is not empty'
+      : '';
   return {
     app,
     kind,
-    text: describeChange(difference) + (startsWeb ? '. They answer at its public address' : ''),
+    text: describeChange(difference) + effect,
     isRefused: verdict === 'change' ? replacesData(difference) : closedBy(app, difference) !== undefined,
     needsUser: verdict === 'conflict' || exposes || startsWeb || (kind === 'uploads' && around.lacksBucket),
     difference,

@@ -57,7 +57,9 @@ const checked = (pattern: RegExp, findProblem: (text: string) => string | undefi
 
 function integer(least: number, most: number) {
   const message = `This must be a whole number from ${least} to ${most}.`;
-  return v.pipe(v.number(message), v.integer(message), v.minValue(least, message), v.maxValue(most, message));
+  const ofType = ({ input }: v.NumberIssue) =>
+    typeof input === 'string' ? `${message} Write it without quotes.` : message;
+  return v.pipe(v.number(ofType), v.integer(message), v.minValue(least, message), v.maxValue(most, message));
 }
 
 const list = <Item extends v.GenericSchema>(item: Item, most: number) =>

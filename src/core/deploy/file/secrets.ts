@@ -25,16 +25,18 @@ export function secretsOf(
   given: GivenValues,
   fillIn: (text: string) => string,
 ): Map<string, Record<string, string>> {
+  const givenTo = (declared: NamedApp) =>
+    [...(given.get(declared.name) ?? [])].filter(
+      ([name, text]) => text !== '' || shapeOf(declared, name) === undefined,
+    );
   const shared = new Map(
     apps.flatMap(({ declared, live }) =>
-      [...(given.get(declared.name) ?? []), ...Object.entries(live.config)].filter(
-        ([name]) => shapeOf(declared, name) !== undefined,
-      ),
+      [...givenTo(declared), ...Object.entries(live.config)].filter(([name]) => shapeOf(declared, name) !== undefined),
     ),
   );
   return new Map(
     apps.map(({ declared, live, applied }) => {
-      const values = new Map([...(given.get(declared.name) ?? [])].map(([name, text]) => [name, fillIn(text)]));
+      const values = new Map(givenTo(declared).map(([name, text]) => [name, fillIn(text)]));
       for (const { kind, name } of applied) {
         const shape = kind === 'secret' && !values.has(name) ? shapeOf(declared, name) : undefined;
         if (shape === undefined) continue;

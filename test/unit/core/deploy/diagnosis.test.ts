@@ -135,7 +135,10 @@ describe('The message of a failed deploy', () => {
   it('names the value that a panic of Rust asks for', () => {
     const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: false, hasRedis: false, commands: new Map() };
 
-    assert.deepEqual(diagnose(read('processes/rust-env'), { app })?.fix, { kind: 'setValues', values: { JWT_SECRET: '' } });
+    assert.deepEqual(diagnose(read('processes/rust-env'), { app })?.fix, {
+      kind: 'setValues',
+      values: { JWT_SECRET: '' },
+    });
   });
 
   it('blames no Compose file for an unknown host, and advises references to an app that misses its Redis', () => {

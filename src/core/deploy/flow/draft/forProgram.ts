@@ -1,7 +1,7 @@
 /** What a program or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
 import { describeFileForProgram } from '../../file/forProgram';
 import type { FileProposal } from '../../file/proposal';
-import { warningsOfDraft } from '../programQuestions';
+import { findStoreRefusal, warningsOfDraft } from '../programQuestions';
 import type { FolderRequest } from '../shared/deployment';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
@@ -23,7 +23,12 @@ export async function describeDraftForProgram(flow: Flow, request: FolderRequest
   const proposed = await compareDraft(flow, request, app, drafted);
   const { proposal = { app, ...NO_CHANGES }, compared, draft } = proposed;
   const apps = compared?.apps.map(({ declared }) => declared.name) ?? [app];
-  const ofFile = describeFileForProgram(proposal, apps, [...warningsOfDraft(proposed), ...proposed.fromProcfile]);
+  const ofFile = describeFileForProgram(
+    proposal,
+    apps,
+    [...warningsOfDraft(proposed), ...proposed.fromProcfile],
+    await findStoreRefusal(flow, request.cluster, proposal.stores),
+  );
   const withoutSource = <T>(note: T) => ({ ...note, source: '' });
   return {
     app,

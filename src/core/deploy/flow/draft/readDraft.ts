@@ -149,6 +149,12 @@ async function findTakenNames({ display, apps }: Flow, { cluster }: FolderReques
   return wanted.some((name) => taken.has(name)) ? taken : undefined;
 }
 
+/** With those of the questions that no user has answered. */
+export const warningsOf = ({ warnings, questions }: FolderDraft) => [
+  ...warnings,
+  ...questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
+];
+
 export async function compareDraft(
   flow: Flow,
   request: FolderRequest,
@@ -160,10 +166,7 @@ export async function compareDraft(
   if (takenNames !== undefined)
     return await compareDraft(flow, request, app, await readDraft(flow, source, { ...choices, takenNames }));
   const refusals = [...refuseOpenChoice(draft), ...draft.refusals];
-  const warnings = [
-    ...draft.warnings,
-    ...draft.questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
-  ];
+  const warnings = warningsOf(draft);
   const { folders } = flow.parts.deps.deployTools;
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);

@@ -6,11 +6,12 @@ import { findFile } from '../file/findFile';
 import { compareFile } from '../file/proposeFile';
 import type { FolderRequest } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
+import type { Note } from '../../guess/frameworks/framework';
 import type { WrittenDraft } from '../../guess/templates/writeDraft';
 import { readRunning } from '../file/readDeclared';
 import { findSource } from '../shared/findSource';
 import { draftOfRunning } from './draftOfRunning';
-import { compareDraft, readDraft } from './readDraft';
+import { compareDraft, readDraft, warningsOf } from './readDraft';
 
 /** The texts by their paths, with slashes, from the requested folder. */
 export type DraftedFiles = ReadonlyMap<string, string>;
@@ -48,4 +49,14 @@ export async function readDrafts(flow: Flow, request: FolderRequest & { readonly
   const nameOf = (file: string): string => path.relative(request.source.folder, file).replaceAll(path.sep, '/');
   const drafted = await draftMissing(flow, request);
   return new Map(drafted.flatMap(([file, text]) => (text === undefined ? [] : [[nameOf(file), text] as const])));
+}
+
+/** What the rules of a draft find in the project's own files, whether or not it has a deis.jsonc. */
+export async function readDraftWarnings(
+  flow: Flow,
+  request: FolderRequest & { readonly app: string },
+): Promise<Note[]> {
+  const source = await findSource(flow, request, request.app);
+  const { draft } = await readDraft(flow, source, { subfolders: request.subfolders });
+  return [...draft.leftOut, ...warningsOf(draft), ...draft.refusals];
 }

@@ -11,6 +11,10 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
       ? `${pin.file} names no version that the extension understands, so the app gets ${language} ${version}`
       : `${pin.file} asks for ${language} ${pin.version}, which the rest of the project does not allow, so the app gets ${version}`,
   );
+  if (!image.isVersionMet && ignoredPins.length === 0)
+    warnings.push(
+      `No version of ${language} that the extension knows fits what the project asks for, so the app gets ${version}`,
+    );
   if (tooOldForManager !== undefined)
     warnings.push(`The package manager does not run on ${language} ${tooOldForManager}, so the app gets ${version}`);
   if (!isMaintained(language, version)) {

@@ -44,9 +44,9 @@ export async function waitsForReader({ command }: Alias): Promise<void> {
   await Promise.all([printsLines(), ...[2.5, 3, 3.5, 4, 4.25, 4.5, 5].map((size) => readsPart(size * MB))]);
 }
 
-const CONTENT = 'SELECT count(*), md5(string_agg(note, id::text ORDER BY id)) FROM orders';
+export const CONTENT = 'SELECT count(*), md5(string_agg(note, id::text ORDER BY id)) FROM orders';
 
-async function addOrders(cluster: OpenCluster): Promise<void> {
+export async function addOrders(cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
   if ((await cluster.look()).database?.databases.some(({ app }) => app === 'shop') === true) return;
   await operator.databases.add(id, 'shop', context);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { it } from 'node:test';
+import { it, type TestContext } from 'node:test';
 import { TERMINAL_LIMITS } from '../../../../src/agent/git/sshd';
 import { visit } from '../../apps/apps';
 import { createRepository, remoteAt } from '../../git/userGit';
@@ -12,6 +12,8 @@ import { stage } from '../../rig/stage';
 import { runSteps } from '../../rig/steps.mjs';
 import { context, sharedCluster } from '../../rig/window';
 import { dumpsRows, givesWay, passesBytes, waitsForReader } from '../../terminal/data';
+import { endsWithConnection, keepsPsqlFromNode, mendsRow, usesRepl } from '../../terminal/prompts';
+import { copiesToStaging, refusesCutDump, survivesDeadNodes } from '../../terminal/restores';
 import { aliasAt, filesOfShop, pipeThrough, type Ended } from '../../terminal/shell';
 
 const MAIL_KEY = 'mk_live_4f9a7c21e8';
@@ -26,7 +28,7 @@ function refusalOf({ stdout, stderr, code }: Ended): string {
   return stderr;
 }
 
-it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) => {
+it('Apps are operated from a terminal', { timeout: 1_500_000 }, async (story) => {
   const cluster = await sharedCluster('terminal');
   const { id, operator } = cluster;
   const { signal } = context;
@@ -85,6 +87,12 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     await eventually(async () => assert.notEqual(command.printed.stdout, '', command.printed.stderr), 60_000);
     return command;
   }
+
+  /** Lets a step run alone. */
+  const withRight = (run: (t: TestContext) => Promise<void>) => async (t: TestContext) => {
+    await setRight(true);
+    await run(t);
+  };
 
   const first = await push('one', false);
 
@@ -202,6 +210,30 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     slow: { title: 'A reader that pauses gets all output', run: () => waitsForReader(deis) },
     dump: { title: 'A dump from any node restores to the same rows', run: () => dumpsRows(cluster) },
     stalled: { title: 'A stalled reader does not hold up a migration', run: () => givesWay(cluster, deis) },
+    repl: {
+      title: 'A console follows the size of its window, and passes on Tab, Ctrl+C and exit codes',
+      run: withRight((t) => usesRepl(t, node.address)),
+    },
+    console: {
+      title: 'A console ends with its connection, and only prompts take a terminal',
+      run: withRight((t) => endsWithConnection(t, node.address, () => Promise.all([listCommands(), countSessions()]))),
+    },
+    psql: {
+      title: 'A row is mended by a script and at a prompt, although the image has no psql',
+      run: withRight((t) => mendsRow(t, cluster, node.address)),
+    },
+    psqlApart: {
+      title: "psql's own commands reach no file and no closed port of the node",
+      run: withRight(() => keepsPsqlFromNode(cluster, node)),
+    },
+    copy: {
+      title: 'Production is copied to staging once its worker is paused, and the copy can be undone',
+      run: withRight((t) => copiesToStaging(t, cluster)),
+    },
+    cutDump: {
+      title: 'A dump that is cut off, incomplete or left by a killed ssh changes nothing',
+      run: withRight((t) => refusesCutDump(t, cluster)),
+    },
     limit: {
       title: 'Followed logs leave room for another command, and end with the right',
       async run() {
@@ -239,6 +271,10 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         assert.match((await deis('apps')).stderr, /Permission denied \(publickey\)/);
         await operator.git.addKey(id, { ...key, mayOperate: true }, signal);
       },
+    },
+    deadNodes: {
+      title: 'A restore whose node or primary dies ends within a minute, changes nothing, and can be repeated',
+      run: withRight((t) => survivesDeadNodes(t, cluster)),
     },
     twoOff: {
       title: 'The form is repaired again with two nodes off',

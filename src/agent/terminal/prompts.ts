@@ -13,8 +13,7 @@ import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
 import { unlessStalled } from './stalledReader';
 
-/** Debian's sh can't edit a line, so BusyBox is the better shell of an image without bash. */
-const SHELL = `command -v bash > /dev/null && exec bash; exec ${BUSYBOX} sh`;
+const SHELL = `command -v bash > /dev/null && exec bash; [ -x /bin/sh ] && exec /bin/sh; exec ${BUSYBOX} sh`;
 
 async function relayPrompt(
   operation: Operation,

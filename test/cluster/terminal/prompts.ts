@@ -13,7 +13,9 @@ const CTRL_C = '\x03';
 const CTRL_P = '\x10';
 
 export async function usesRepl(t: TestContext, host: string): Promise<void> {
-  const repl = atTerminal(t, host, 'deis console -a shop node');
+  // A preview would show a completion without Tab.
+  const start = `node -e 'repl.start({ preview: false, breakEvalOnSigint: true })'`;
+  const repl = atTerminal(t, host, `deis console -a shop "${start}"`);
   await repl.shows(/> /);
   await repl.type('process.stdout.getWindowSize().join("x")\r', /'100x30'/);
   await repl.type('void process.stdout.on("resize", () => console.log("now", process.stdout.columns))\r', /undefined/);
@@ -72,7 +74,7 @@ export async function keepsPsqlFromNode(cluster: OpenCluster, node: { name: stri
   const runScript = (sql: string) => aliasAt(node.address).start(['pg:psql', '-a', 'shop'], sql).ended;
   const files = ['/tmp/of-node', '/var/tmp/of-node', '/etc/of-node', '/usr/local/of-node', '/run/of-node'];
   await cluster.onNode(node.name, 'sudo', 'touch', ...files);
-  const connect = (port: number): string => `\\! nc -w 2 ${node.address} ${port} -e true; echo "${port}: $?"`;
+  const connect = (port: number): string => `\\! nc -w 2 ${node.address} ${port} < /dev/null; echo "${port}: $?"`;
   const { stdout, stderr } = await runScript(
     [
       `\\! id -u; ls ${files.join(' ')} /run/docker.sock`,

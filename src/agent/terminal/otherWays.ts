@@ -34,6 +34,19 @@ const OTHER_WAYS: readonly (readonly [names: RegExp, advice?: string])[] = [
     '"deis apps" lists the apps, and "deis info" shows the addresses, processes and scheduled jobs of one.',
   ],
   [/^releases:rollback$/, 'To go back to an earlier release, write: deis rollback -a APP v7'],
+  [
+    /^maintenance(?::(?:enable|disable))?$/,
+    '"deis maintenance:on" closes a site, "deis maintenance:off" opens it, and "deis info" shows which it is.',
+  ],
+  [
+    /^http-auth:(?:on|off|enable|disable)$/,
+    '"deis password:on" puts a password before a site, and "deis password:off" removes it.',
+  ],
+  [
+    /^cron:(?:suspend|resume)$/,
+    '"deis jobs:off" pauses the scheduled jobs and the workers, and "deis jobs:on" brings them back.',
+  ],
+  [/^redis:(?:cli|connect)$/, 'For a prompt, run Open valkey-cli in VS Code.'],
   [/^ps:restore$/],
 ];
 

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
+import { runningScale } from '../../core/model/apps/modes';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { UNDO_HOURS } from '../../core/model/data/restore';
-import { isWorkPaused } from '../cluster/appRecord';
 import { AgentError } from '../errors';
 import { jobsOf } from '../jobs/definitions/describeJobs';
 import type { PipedRestore } from '../restore/database/fromPipe';
@@ -14,9 +14,10 @@ const refusal = (message: string): AgentError => new AgentError('invalidInput', 
 
 /** A staging copy would otherwise work through production's rows, and send its mail. */
 function requirePaused({ app }: Operation): void {
-  if (isWorkPaused(app)) return;
   const hasJobs = jobsOf(app).some(({ schedules }) => schedules.length > 0);
-  const hasWorkers = Object.entries(app.scale).some(([type, count]) => type !== 'web' && count > 0);
+  const hasWorkers = Object.entries(runningScale(app.scale, app.modes)).some(
+    ([type, count]) => type !== 'web' && count > 0,
+  );
   const running = [...(hasJobs ? ['scheduled jobs'] : []), ...(hasWorkers ? ['workers'] : [])];
   if (running.length > 0)
     throw refusal(

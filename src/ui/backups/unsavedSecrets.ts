@@ -44,5 +44,5 @@ export async function warnOfSecrets(core: Operator, cluster: ClusterSnapshot, ap
   const secrets = `secrets of ${joinNames([...unsaved.keys()])}: ${joinNames(names, SHOWN_SECRETS)}`;
   return hasBackups
     ? `The last backup is older than the last release, so it may lack these ${secrets}. ${ADVICE} To keep them, first run Back Up Now. `
-    : `No backup has these ${secrets}. Those that were generated exist nowhere else. ${ADVICE} To keep them, first run env with Run Command in App, and save the output. `;
+    : `No backup has these ${secrets}. Those that were generated exist nowhere else. ${ADVICE} To keep them, first run "deis config:export" in a terminal, or env with Run Command in App, and save the output. `;
 }

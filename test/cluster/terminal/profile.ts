@@ -9,7 +9,9 @@ import { SSH } from '../git/userGit';
 import { eventually } from '../rig/eventually';
 
 export const withProfile = (host: string, line: string): string =>
-  [`ssh() { command ${SSH.join(' ')} "$@"; }`, aliasFor('linux', writeAlias(`deis-git@${host}`, 2222)), line].join('\n');
+  [`ssh() { command ${SSH.join(' ')} "$@"; }`, aliasFor('linux', writeAlias(`deis-git@${host}`, 2222)), line].join(
+    '\n',
+  );
 
 /** Runs the line at a terminal of 100 columns and 30 rows. */
 export function atTerminal(t: TestContext, host: string, line: string) {
@@ -39,7 +41,14 @@ export function atTerminal(t: TestContext, host: string, line: string) {
       await shows(answer);
     },
     resize(columns: number, rows: number): void {
-      execFileSync('stty', ['--file', /\/dev\/pts\/\d+/.exec(screen)?.[0] ?? '', 'cols', `${columns}`, 'rows', `${rows}`]);
+      execFileSync('stty', [
+        '--file',
+        /\/dev\/pts\/\d+/.exec(screen)?.[0] ?? '',
+        'cols',
+        `${columns}`,
+        'rows',
+        `${rows}`,
+      ]);
     },
     async exitCodeAfter(keys: string): Promise<unknown> {
       child.stdin.write(keys);

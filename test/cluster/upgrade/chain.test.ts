@@ -55,6 +55,19 @@ function computersOf(rig: DigitalOcean, story: TestContext) {
   };
 }
 
+/** That release stops while DigitalOcean does not list its new SSH key, so its user runs Resume Setup. */
+function createInFirstRelease({ clusters }: Operator): Promise<{ id: string }> {
+  let created: string | undefined;
+  const onCreated = (id: string): void => void (created = id);
+  return eventuallyInCloud(
+    () =>
+      created === undefined
+        ? clusters.create(swarmSpec('chain', PLACE), { ...context, onCreated })
+        : clusters.resume(created, context),
+    60_000,
+  );
+}
+
 /** Gives both computers a key, and then revokes that of the leaver and that of the file. */
 async function shareAccess({ operator, id }: OpenCluster, colleague: Operator, leaver: Operator): Promise<void> {
   await eventuallyInCloud(() => operator.refresh(id).then(() => operator.keys.list(id, signal)), SETTLE_MS);
@@ -110,7 +123,7 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
   const bucket = s3.bucket('backups');
 
   const creator = await install('owner', RELEASE);
-  const { id } = await creator.clusters.create(swarmSpec('chain', PLACE), context);
+  const { id } = await createInFirstRelease(creator);
   await deploy({ operator: creator, id }, SITE, siteWith());
 
   /** Resume Setup installs the release's agents without the reboots of Update Nodes. */

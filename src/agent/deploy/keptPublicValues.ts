@@ -4,6 +4,7 @@ import { hostIn, isLocal } from '../../core/deploy/env/hosts';
 import { joinPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
 import { joinNames } from '../../core/model/format';
 import { LIMITS } from '../../protocol/rules';
+import { AgentError } from '../errors';
 
 type Values = Readonly<Record<string, string>>;
 type KeptFiles = Record<string, Values>;
@@ -53,17 +54,50 @@ const MAX_SENDERS = 20;
 export const senderOf = (commit: { clone?: string | undefined } | undefined, by = ''): string =>
   commit === undefined ? `folder of ${by}` : (commit.clone ?? PUSH);
 
-/** The names in which a file that the deploy lacks wins over the files that it has. */
-function warnOfHiddenValues(sent: PublicFiles, files: KeptFiles): string[] {
+/** By file, the names in which one that the deploy lacks wins over the files that it has. */
+function findHiddenValues(sent: PublicFiles, files: KeptFiles): [file: string, names: string[]][] {
   const present = joinPublicFiles(sent);
   const used = joinPublicFiles(files);
   return Object.entries(files).flatMap(([file, values]) => {
     const hidden = Object.keys(values).filter(
       (name) => Object.hasOwn(present, name) && present[name] !== used[name] && values[name] === used[name],
     );
-    if (sent[file] !== null || hidden.length === 0) return [];
-    return `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those values, deploy with an empty ${file}.`;
+    return sent[file] !== null || hidden.length === 0 ? [] : [[file, hidden]];
   });
+}
+
+const warnOfHiddenValues = (sent: PublicFiles, files: KeptFiles): string[] =>
+  findHiddenValues(sent, files).map(
+    ([file, hidden]) =>
+      `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those values, deploy with an empty ${file}.`,
+  );
+
+/**
+ * A file such as `.env.local` is one person's, so it must not take the effect from a value that another has changed. `config` comes
+ * before all files. @throws AgentError invalidInput
+ */
+export function refuseHiddenEdits(
+  sent: PublicFiles,
+  sender: string,
+  files: KeptFiles,
+  config: Values,
+  { publicFiles = {} }: Kept = {},
+): void {
+  if (sender === PUSH) return;
+  const present = joinPublicFiles(sent);
+  const before = joinPublicFiles(
+    Object.fromEntries(Object.keys(sent).map((file) => [file, sent[file] ? (publicFiles[file] ?? null) : null])),
+  );
+  const isEdited = (name: string): boolean =>
+    present[name] !== before[name] && !Object.hasOwn(config, name) && !isLocalhost(name, present[name] ?? '');
+  for (const [file, hidden] of findHiddenValues(sent, files)) {
+    const names = file.endsWith('.local') ? hidden.filter(isEdited) : [];
+    if (names.length > 0)
+      throw new AgentError(
+        'invalidInput',
+        `Nothing was built, because the ${file} of an earlier deploy would override ${joinNames(names)} of this folder. To drop the values of that file, deploy with an empty ${file}. To choose a value for every deploy, use Set App Configuration.`,
+      );
+  }
 }
 
 /** The public files of a build. A sender that lacks a file which it has sent before has deleted it, so that file no longer counts. */

@@ -1,5 +1,6 @@
 /** Applies the deis.jsonc of a pushed commit. The hook only passes its text on, because it must not see the app's values. */
 import type { NamedApp } from '../../core/deploy/file/appFile';
+import { isInFrontOf } from '../../core/deploy/file/doors';
 import type { LiveApp } from '../../core/deploy/file/fields';
 import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';
@@ -41,8 +42,7 @@ async function readFronts(state: State, target: string, apps: readonly NamedApp[
   const fronts = [];
   for (const app of state.apps) {
     const declared = apps.find(({ name }) => name === app.name);
-    const { isPrivate, paths } = settingsOf(app);
-    if (declared !== undefined && !isPrivate && paths.some((path) => path.app === target))
+    if (declared !== undefined && isInFrontOf(settingsOf(app), target))
       fronts.push({ declared, live: liveOf(state, app, await patiently(() => readRelease(app.releases[0]))) });
   }
   return fronts;
@@ -57,7 +57,9 @@ async function decide(state: State, { old, data }: Change, text: string) {
   const live = liveOf(state, old, data);
   refuseNewOrder(file, app, live, plan);
   const internalNames = state.apps.map((each) => [each.name, settingsOf(each).internalName] as const);
-  const own = withFreeName(file, app, { isReleased: live.isReleased, kept: plan, internalNames });
+  // The pushed app may call any of the others.
+  for (const each of apps) withFreeName(file, each, { kept: plan, internalNames });
+  const own = withFreeName(file, app, { kept: plan, internalNames });
   // An app that the user has destroyed is still in the plan, and a push does not ask for it again.
   const newApps = apps.flatMap(({ name }) =>
     name === old.name || plannedApp(plan, name) !== undefined

@@ -1,6 +1,9 @@
 /** What a push does about the SQL steps that its app's database lacks. It decides before the build. */
 import { offerSql } from '../../core/deploy/sql/offer';
+import { findUnboundStep } from '../../core/deploy/sql/rowSecurity';
 import { answerTo, describeRefusal } from '../../core/deploy/sql/withoutUser';
+import { APP_FILE } from '../../core/model/apps/appFile';
+import { plannedApp, type KeptPlan } from '../../core/model/deploys/keptPlan';
 import {
   listSqlFiles,
   SQL_ORDERS,
@@ -20,6 +23,20 @@ function readOrder(): SqlOrder | undefined {
   throw new AgentError('invalidInput', 'Nothing was deployed. Push with either -o sql=apply or -o sql=skip.');
 }
 
+/**
+ * For a push without a deis.jsonc to an app without a release. Only a release records how the plan prepares the database.
+ * @throws AgentError invalidInput
+ */
+export function refuseUnfinishedPlan(app: string, plan: KeptPlan | undefined): void {
+  const planned = plannedApp(plan, app);
+  const needsPlan = planned?.hasInit === true || planned?.release?.isDeclared === false;
+  if (plan === undefined || !needsPlan || readOrder() === 'skip') return;
+  throw new AgentError(
+    'invalidInput',
+    `Nothing was built, because the first deploy of ${app} has ended without a release, and this commit has no ${APP_FILE} with the SQL files and commands of its plan. Repeat that deploy, or run Deploy This Folder in VS Code as ${plan.app}. To release without them, push with -o sql=skip.`,
+  );
+}
+
 /** @throws AgentError invalidInput if there are new steps, and the push says nothing about them */
 export async function answerForPush(
   app: string,
@@ -31,7 +48,11 @@ export async function answerForPush(
   const open = files.length < 2 ? undefined : await askForOpen(files);
   if (tables === undefined || open === undefined) return undefined;
   const offer = offerSql(tables, open);
-  const refusal = order === undefined ? describeRefusal(app, offer, (each) => `push with -o sql=${each}`) : undefined;
+  const answer = answerTo(offer, order);
+  const refusal =
+    order === undefined
+      ? describeRefusal(app, offer, (each) => `push with -o sql=${each}`)
+      : findUnboundStep(tables, answer);
   if (refusal !== undefined) throw new AgentError('invalidInput', refusal);
-  return answerTo(offer, order);
+  return answer;
 }

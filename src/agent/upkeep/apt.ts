@@ -41,6 +41,13 @@ export async function readAptList(name: string): Promise<string[]> {
 /** Without the option, a mirror that does not answer is only a warning. */
 export const readPackageLists = (): Promise<unknown> => aptGet('update', '--error-on=any');
 
+/** The name `stable` moves on to each new Debian, whose packages would break the node. @throws Error */
+export async function refuseNextDebian(): Promise<void> {
+  const sources = await aptGet('indextargets', '--format', '$(RELEASE) $(CODENAME)', 'Origin: Debian');
+  if (sources.some((line) => /^stable\S* (?!trixie)/.test(line)))
+    throw new Error("apt's sources lead to a later Debian than 13. Replace stable with trixie in /etc/apt");
+}
+
 /** Finishes an install that a loss of power has cut off. If that fails, the next install tells why. */
 export const finishInstalls = (): Promise<unknown> =>
   runProgram([...UNATTENDED, 'dpkg', '--force-confold', '--configure', '-a']);
@@ -53,6 +60,7 @@ export const withApt = (install: () => Promise<unknown>): Promise<void> =>
     await finishInstalls();
     // The node's existing package lists may be good enough.
     await readPackageLists().catch(reportIfUnexpected);
+    await refuseNextDebian();
     await install();
   });
 

@@ -12,7 +12,7 @@ import { readDisk } from '../system/files';
 import { mustRun } from '../system/program';
 import { every, log, MINUTE, SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
-import { aptGet, findAbsent, finishInstalls, readPackageLists, simulate } from './apt';
+import { aptGet, findAbsent, finishInstalls, readPackageLists, refuseNextDebian, simulate } from './apt';
 import { findCommandDelay } from './turn';
 import { planUpgrade, readBlacklist, UPGRADE } from './upgradePlan';
 import { storeUpdateFailure } from './upkeepStatus';
@@ -128,6 +128,7 @@ async function update(address: string): Promise<string[]> {
   if (freeBytes < LIMITS.diskReserveBytes) throw new Error(`The disk is full: ${formatSize(freeBytes)} are free`);
   // One source that fails does not hold up the updates of the others.
   const deadSource = await readPackageLists().then(() => undefined, messageOf);
+  await refuseNextDebian();
   const isBlacklisted = await readBlacklist();
   const { packages, unavailable } = await planUpgrade(isBlacklisted);
   const postponed = packages.length > 0 ? await upgrade(address, packages, isBlacklisted) : undefined;

@@ -39,12 +39,13 @@ const WELL = {
 };
 
 /** apt offers the packages that are not pinned. Gives those that it has installed. */
-function fakeApt(node: FakeNode): string[] {
+function fakeApt(node: FakeNode, sources = () => 'trixie trixie'): string[] {
   const installed: string[] = [];
   node.files.set(DATABASE_SETTINGS, '');
   Object.defineProperty(node, 'program', {
     get() {
       const command = node.commands.at(-1) ?? '';
+      if (command.includes('indextargets')) return { output: sources(), code: 0 };
       const pins = node.files.get(/Preferences=(\S+)/.exec(command)?.[1] ?? '');
       const due = OFFERED.filter((name) => pins?.includes(` ${name}:`) === false && !installed.includes(name));
       if (command.endsWith('--with-new-pkgs') && !command.includes('--simulate')) installed.push(...due);
@@ -55,7 +56,7 @@ function fakeApt(node: FakeNode): string[] {
 }
 
 /** The first node runs a process of shop, which has written a database. A drain moves that process away at once. */
-async function setUp(test: TestContext) {
+async function setUp(test: TestContext, sources?: () => string) {
   const cluster = new FakeCluster(test, '10.0.0.');
   const [node] = cluster.nodes;
   const drained = new Set<string>();
@@ -81,7 +82,7 @@ async function setUp(test: TestContext) {
   await cluster.pass(10);
   const update = ({ address }: FakeNode) => cluster.run(() => installUpdates(address));
   const readWaiting = async () => (await cluster.run(() => readState())).turn?.waitingSince ?? {};
-  return { cluster, node, drained, update, readWaiting, installed: fakeApt(node) };
+  return { cluster, node, drained, update, readWaiting, installed: fakeApt(node, sources) };
 }
 
 describe('An automatic update, while an app keeps data on the disk of a process', () => {
@@ -116,5 +117,19 @@ describe('An automatic update, while an app keeps data on the disk of a process'
       return (await cluster.run(() => readState())).turn?.drains;
     };
     assert.deepEqual([await ask('updates'), await ask('reboot')], [false, true]);
+  });
+});
+
+describe('An automatic update of a server whose sources name "stable"', () => {
+  it('installs nothing once that means the next Debian, and says what to change', async (test) => {
+    let sources = 'stable forky\nstable-security forky-security';
+    const { cluster, node, installed, update } = await setUp(test, () => sources);
+    await assert.rejects(update(node));
+    assert.deepEqual(installed, []);
+    assert.match(JSON.stringify(await cluster.run(readUpdateFailure)), /Replace stable with trixie/);
+
+    sources = 'stable trixie\nstable-security trixie-security\ntesting forky';
+    await update(node);
+    assert.deepEqual(installed, ['nftables', 'openssl']);
   });
 });

@@ -28,9 +28,9 @@ describe('An .env file that git ignores', () => {
     }
   });
 
-  it('is no warning of the plan, but one that git does not ignore is', async (t) => {
+  it('is no warning of the plan, but one that could be committed is', async (t) => {
     const { computer } = await open(t, { ...APP, '.gitignore': '.env', '.env': 'A=1', '.env.local': 'A=2' });
-    assert.match(textOf(await computer.deploy(), 'dialog'), /The build gets \.env\.local with every secret/);
+    assert.match(textOf(await computer.deploy(), 'dialog'), /If you commit \.env\.local, the build gets every secret/);
   });
 
   it('is sent if a COPY names it', async (t) => {
@@ -56,6 +56,28 @@ describe('An .env file that git ignores', () => {
     const { cluster, computer } = await open(t, { ...APP, ...FILE, Dockerfile, '.env': `KEY=secret\n${lines}` });
     await computer.deployAsProgram('shop');
     assert.equal(cluster.sent.get('.env'), lines);
+  });
+});
+
+describe('An .env file that git neither ignores nor tracks', () => {
+  const files = { Dockerfile: dockerfileWith(), '.env': 'KEY=secret', '.env.production': 'A=1' };
+  async function sentBy({ cluster, computer }: Awaited<ReturnType<typeof open>>): Promise<string[]> {
+    assert.equal(await errorOf(computer.deployAsProgram('shop', '', {})), '');
+    return [...cluster.sent.keys()].filter((name) => name.includes('.env'));
+  }
+
+  it('reaches no build, also from a folder without a repository', async (t) => {
+    const opened = await open(t, files);
+    opened.computer.git('add', '.env.production');
+    assert.deepEqual(await sentBy(opened), ['.env.production']);
+    opened.computer.remove('.git');
+    assert.deepEqual(await sentBy(opened), []);
+  });
+
+  it('is judged by .gitignore if git is missing, because it may be committed', async (t) => {
+    const opened = await open(t, { ...files, '.gitignore': '.env' });
+    opened.computer.core.gitProgram = 'no-such-git';
+    assert.deepEqual(await sentBy(opened), ['.env.production']);
   });
 });
 

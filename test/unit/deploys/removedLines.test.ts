@@ -17,6 +17,34 @@ describe('A door that the file has closed', () => {
     '"public": false': [{ public: false }, /no address of its own/],
   } as const;
   for (const [name, [pages, change]] of Object.entries(closings))
+    it(`with ${name} stops every deploy of only the app behind it`, async (t) => {
+      const { cluster, computer } = await deployed(t);
+      const deploys = [
+        () => computer.deployAsProgram('shop-api', '', {}),
+        () => computer.deployAsProgram('shop-api', 'server', {}),
+        () => computer.deployAsProgram('shop-api', 'server'),
+        () => computer.deploy('server', ({ choices }) => choices.find((each) => each.startsWith('shop-api'))),
+      ];
+      computer.write({ ...NEW_CODE, ...fileOf({}, pages) });
+      for (const deploy of deploys) {
+        const shown = await deploy();
+        const error = textOf(shown, 'error');
+        assert.match(error, change, `${String(deploy)}: ${textOf(shown)}`);
+        assert.match(error, /whole folder as shop/);
+      }
+      assert.equal(cluster.running('shop-api')?.code, '1');
+      await computer.deployAsProgram('shop', '', {});
+      for (const deploy of deploys) assert.equal(textOf(await deploy(), 'error'), '');
+    });
+
+  it('stops a program that deploys the subfolder of the app whose door it is', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write({ ...NEW_CODE, ...fileOf({}, { public: false }) });
+    assert.match(textOf(await computer.deployAsProgram('shop', 'client', {}), 'error'), /no address of its own/);
+    assert.equal(cluster.running('shop')?.code, '1');
+  });
+
+  for (const [name, [pages, change]] of Object.entries(closings))
     it(`with ${name} stops the pushes of both apps, until the window has closed it`, async (t) => {
       const { cluster, computer } = await deployed(t);
       computer.write({ ...NEW_CODE, ...fileOf({}, pages) });
@@ -84,10 +112,12 @@ describe('When its line is removed', () => {
     const { cluster, computer } = await deployed(t);
     const switches = { SKIP_AUTH: 'true', ALLOW_EMPTY_PASSWORD: 'yes', NO_AUTH: '1', AUTH: 'off', RESET_DB: 'True' };
     const before = { ...cluster.running('shop-api')?.env };
-    for (const lines of [{ ...switches, CACHE_DB: '1' }, {}]) {
+    const digits = { SEED_DB: '1', DROP_DATABASE: '0' };
+    const addresses = { REDIS_DB: '1', CACHE_DB: '2', DB_PORT: '5432' };
+    for (const lines of [{ ...switches, ...digits, ...addresses }, {}]) {
       computer.write(fileOf(withEnv(lines)));
       assert.equal(textOf(await computer.push('shop-api'), 'error'), '');
     }
-    assert.deepEqual({ ...cluster.running('shop-api')?.env }, { ...before, CACHE_DB: '1' });
+    assert.deepEqual({ ...cluster.running('shop-api')?.env }, { ...before, ...addresses });
   });
 });

@@ -64,22 +64,28 @@ describe('A second copy of a site with an internal name', () => {
     assert.match(textOf(await computer.push('staging'), 'error'), REFUSAL);
   });
 
-  it('goes without the name if nothing else in its file could call it', LEFT_TO_CI, async (t) => {
-    const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
+  it('is refused if it is a single web app, whose server may call itself by that name', LEFT_TO_CI, async (t) => {
+    const { computer, names } = await deployed(t, lone({ internalName: 'web' }));
 
-    assert.equal(textOf(await computer.deployAsProgram('staging'), 'error'), '');
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
 
-    assert.equal(settings('staging').internalName, null);
+    assert.deepEqual(names(), ['shop']);
   });
 
-  it('is told at each deploy and push if it runs already', LEFT_TO_CI, async (t) => {
-    const { computer } = await deployed(t, { ...CODE, ...fileOf() });
+  it('gets no new code in any of its apps if it runs already, until the cure', LEFT_TO_CI, async (t) => {
+    const { cluster, computer } = await deployed(t, { ...CODE, ...fileOf() });
     await computer.deployAsProgram('staging');
-    computer.write(NAMED);
+    computer.write({ ...NAMED, 'client/code': '2', 'server/code': '2' });
     await computer.deployAsProgram('shop');
+    const codes = () => ['staging', 'staging-api'].map((app) => cluster.running(app)?.code);
 
-    for (const shown of [await computer.deployAsProgram('staging'), await computer.push('staging-api')])
-      assert.match(textOf(shown, 'output'), /shop-api has the internal name api/);
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    for (const app of ['staging', 'staging-api']) assert.match(textOf(await computer.push(app), 'error'), REFUSAL);
+    assert.deepEqual(codes(), ['1', '1']);
+
+    computer.write(fileOf());
+    await computer.deployAsProgram('staging');
+    assert.deepEqual(codes(), ['2', '2']);
   });
 });
 

@@ -62,3 +62,58 @@ describe('A member of a workspace that is deployed alone', () => {
     assert.equal(cluster.running('stock')?.code, 'member');
   });
 });
+
+describe('A build from the root that would take a member from the registry', () => {
+  const STRANGER = /apps\/stock lists shared.*stranger's/;
+  const listing = (range: string, version?: string): Files => ({
+    'apps/stock/package.json': JSON.stringify({
+      scripts: { start: 'node server.js' },
+      dependencies: { shared: range },
+    }),
+    'packages/shared/package.json': JSON.stringify({ name: 'shared', version }),
+  });
+  const dockerfile = (copies: string): Files => ({
+    'apps/stock/Dockerfile': `FROM node\nWORKDIR /app\nCOPY package.json ./\nCOPY apps/stock/package.json apps/stock/\n${copies}\nRUN npm install\nCOPY . .\nEXPOSE 80\nCMD ["serve"]`,
+  });
+  const COPIES = 'COPY packages/shared/package.json packages/shared/';
+
+  async function running(t: TestContext) {
+    const opened = await open(t);
+    await opened.computer.deploy('apps/stock', answering('Deploy'));
+    const errors = async (): Promise<string[]> => [
+      textOf(await opened.computer.deployAsProgram('stock', 'apps/stock', {}), 'error'),
+      textOf(await opened.computer.push('stock'), 'error'),
+    ];
+    return { ...opened, errors };
+  }
+
+  for (const [title, files] of Object.entries({
+    'a range that excludes it': listing('^1.0.0', '2.0.0'),
+    'a tag': listing('latest', '1.0.0'),
+    'a range, although it has no version': listing('^1.0.0'),
+    'a range, although it is a prerelease': listing('^1.0.0', '1.1.0-beta.1'),
+    'a Dockerfile that copies it too late': dockerfile(''),
+    'an ignore file that excludes it': { ...dockerfile('COPY . .'), 'apps/stock/Dockerfile.dockerignore': 'packages' },
+  }))
+    it(`is refused for ${title}, also in a push`, async (t) => {
+      const { cluster, computer, errors } = await running(t);
+      computer.write(files);
+      for (const error of await errors()) assert.match(error, STRANGER);
+      assert.equal(cluster.builds, 1);
+    });
+
+  it('goes on if the member fits, or if the lock file has the published package', async (t) => {
+    const { computer, errors } = await running(t);
+    const lock = { 'package-lock.json': '{"packages":{"apps/stock/node_modules/shared": {"version": "1.0.0"}}}' };
+    for (const files of [
+      { ...listing('^1.0.0', '1.2.0'), 'apps/other/package.json': '{"dependencies":{"shared":"^0.1.0"}}' },
+      listing('^1.1.0-beta.1', '1.1.0-beta.2'),
+      listing('workspace:^'),
+      { ...listing('*'), ...dockerfile(COPIES) },
+      { ...listing('^1.0.0', '2.0.0'), ...lock },
+    ]) {
+      computer.write(files);
+      assert.deepEqual(await errors(), ['', ''], JSON.stringify(files));
+    }
+  });
+});

@@ -10,7 +10,7 @@ import type { ArchiveInput, ImageInput } from '../../../protocol';
 import { settingsOf } from '../../cluster/appRecord';
 import type { Build, ReleaseData } from '../../cluster/releaseRecord';
 import { stagedName, type Source } from '../../deploy/builder';
-import { senderOf, settlePublicFiles } from '../../deploy/keptPublicValues';
+import { refuseHiddenEdits, senderOf, settlePublicFiles } from '../../deploy/keptPublicValues';
 import { inspectImage, untagImage } from '../../docker/images';
 import { parseAppJson } from '../../jobs/definitions/appJson';
 import type { Stream } from '../../stream';
@@ -72,12 +72,9 @@ async function makeImage(
     });
   // Version 0.6.0 of the extension sends only the joined values.
   const sent = input.publicFiles ?? { '.env': input.publicValues ?? {} };
-  const { notes, warnings, ...kept } = settlePublicFiles(
-    sent,
-    senderOf(input.commit, stream.by),
-    data.build,
-    input.unreadableFiles,
-  );
+  const sender = senderOf(input.commit, stream.by);
+  const { notes, warnings, ...kept } = settlePublicFiles(sent, sender, data.build, input.unreadableFiles);
+  refuseHiddenEdits(sent, sender, kept.publicFiles, config, data.build);
   for (const text of notes) stream.send({ event: 'output', text });
   for (const text of warnings) stream.send({ event: 'warning', text });
   const values = {

@@ -76,7 +76,7 @@ export async function keepValuesOfImage(
 ): Promise<Readonly<Record<string, string>>> {
   const { app, context } = deploy;
   const { files, names, unfit, problem, choices } = await readOffer(deploy, rules, build, running);
-  const cause = `The image that ${app} runs was built with ${joinNames(files)}, which git ignores. Builds no longer get such a file.`;
+  const cause = `The image that ${app} runs was built with ${joinNames(files)}, which git does not track. Builds no longer get such a file.`;
   if (unfit.length > 0)
     warn(`${cause} So ${app} no longer gets these values, which are meant for development: ${joinNames(unfit, 50)}.`);
   if (names.length === 0 && problem === undefined) return {};

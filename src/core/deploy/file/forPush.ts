@@ -2,10 +2,10 @@
 import { APP_FILE, type FieldKind } from '../../model/apps/appFile';
 import { refuse } from '../../model/apps/appRules';
 import type { AppChanges } from '../../ports/apps';
-import type { NamedApp } from './appFile';
 import { changesOf } from './changes';
 import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
+import { describeOpenDoors, type UnappliedApp } from './doors';
 import type { LiveApp } from './fields';
 import { closedBy, exposedBy, replacesData, startsWebByDefault } from './risks';
 import { mayHaveMoved } from './stranded';
@@ -31,16 +31,8 @@ interface Pushed extends FileSide {
   /** The apps of the file that the cluster does not know as a part of this site. */
   readonly newApps: readonly { readonly name: string; readonly exists: boolean }[];
   /** The other apps of the file whose paths lead to this one. */
-  readonly fronts: readonly { readonly declared: NamedApp; readonly live: LiveApp }[];
+  readonly fronts: readonly UnappliedApp[];
 }
-
-/** The changes of other apps that would close a door to the pushed one. */
-const describeDoorsInFront = ({ declared, named, fillIn, fronts }: Pushed): string[] =>
-  fronts.flatMap((front) =>
-    compareApp({ declared: front.declared, named, fillIn }, front.live)
-      .filter((each) => [declared.name, front.declared.name].includes(closedBy(front.declared.name, each) ?? ''))
-      .map((each) => `${front.declared.name}: ${describeChange(each)}`),
-  );
 
 function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
   const { declared, live, newApps } = pushed;
@@ -51,7 +43,7 @@ function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
       exists ? `Add the existing app ${name} to the site, which no deploy has completed` : `Create the app ${name}`,
     ),
     ...needed.map(describeChange),
-    ...describeDoorsInFront(pushed),
+    ...describeOpenDoors(declared.name, pushed.named, pushed.fronts),
   ];
   if (needs.length === 0) return;
   const advice =

@@ -38,32 +38,27 @@ export function refuseNewOrder(
 }
 
 interface Surroundings {
-  readonly isReleased: boolean;
   readonly kept: Pick<KeptPlan, 'apps'> | undefined;
   /** Those of all apps of the cluster. */
   readonly internalNames: Iterable<readonly [app: string, internalName: string | null | undefined]>;
 }
 
 /**
- * A cluster has each internal name only once, so the calls of a second copy of the site would reach the first one. Such an app is refused
- * before its first release. It goes without the name if it runs already, or if its file has nothing else that could call it.
- * @throws DeployFailure invalidInput
+ * A cluster has each internal name only once, so the calls of a second copy of the site would reach the first one. Within one site, the
+ * name only moves to another app, which goes without it until it is free.
+ * @throws DeployFailure invalidInput if another site has the name
  */
 export function withFreeName(
   file: AppFile,
   app: NamedApp,
-  { isReleased, kept, internalNames }: Surroundings,
+  { kept, internalNames }: Surroundings,
 ): { readonly app: NamedApp; readonly warnings: readonly string[] } {
   const { internalName, ...others } = app;
   const [owner] = [...internalNames].find(([name, taken]) => name !== app.name && taken === internalName) ?? [];
   if (internalName === undefined || owner === undefined) return { app, warnings: [] };
-  const hasCallers = file.apps.length > 1 || Object.keys(app.processes ?? {}).some((type) => type !== 'web');
   const cause = `${owner} has the internal name ${internalName} already, so a call to http://${internalName} would reach ${owner} and its data, and not ${app.name}.`;
+  if (plannedApp(kept, owner) !== undefined)
+    return { app: others, warnings: [`${cause} Remove it from ${owner} in App Settings, and deploy again.`] };
   const cure = `Remove "internalName" from "${app.key}" in ${APP_FILE}. If code calls that name, give it the address in a value instead, as \${{${app.key}.internalUrl}}.`;
-  // Within one site, the name only moves to another app.
-  const isOwnSite = plannedApp(kept, owner) !== undefined;
-  if (!isReleased && hasCallers && !isOwnSite)
-    throw mistakeAt(file, ['apps', app.key, 'internalName'], `${cause} ${cure}`);
-  const advice = isOwnSite ? `Remove it from ${owner} in App Settings, and deploy again.` : cure;
-  return { app: others, warnings: hasCallers || !isReleased ? [`${cause} ${advice}`] : [] };
+  throw mistakeAt(file, ['apps', app.key, 'internalName'], `${cause} ${cure}`);
 }

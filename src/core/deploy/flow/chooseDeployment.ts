@@ -3,7 +3,7 @@ import { hasAbility } from '../../model/cluster/abilities';
 import { APP_FILE } from '../../model/apps/appFile';
 import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import { codeOnly, fromSource } from './code/codeOnly';
-import { describeUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
+import { checkUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
 import { fromGuess } from './draft/fromGuess';
 import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';
 import type { Flow } from './shared/flow';
@@ -41,7 +41,7 @@ async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<De
     return (await hasAppFile(flow, source)) ? noted([notice]) : deployment;
   }
   if (flow.questions.hasUser || deployment.declared?.isDraft === false || source.kind !== 'docker') return deployment;
-  return noted(await describeUnappliedFile(flow, source.folder));
+  return noted(await checkUnappliedFile(flow, deployment.request, source.folder));
 }
 
 export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {

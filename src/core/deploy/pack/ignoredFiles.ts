@@ -1,4 +1,4 @@
-/** What git ignores stays on this computer if it would leak: an .env file in any build, and every file of a generated static site. */
+/** What would leak stays on this computer: an .env file that git does not track, and all that git ignores in a generated static site. */
 import path from 'node:path';
 import { isPublicName } from '../../model/apps/buildValues';
 import { joinNames } from '../../model/format';
@@ -74,10 +74,14 @@ function publicLinesOf(text: string, { instructions, getsArguments = true }: Bui
   return parsed.lines.flatMap(({ name, written }) => (kept.has(name) ? `${name}=${written}\n` : [])).join('');
 }
 
-/** Empty if git can't tell, so that the .gitignore files alone decide. A Mac without git offers to install it whenever it is called. */
-async function listTracked({ folders, git }: DeployTools, folder: string, signal: AbortSignal): Promise<string[]> {
+/** Undefined if git can't tell, so that the .gitignore files alone decide. A Mac without git offers to install it whenever it is called. */
+async function listTracked(
+  { folders, git }: DeployTools,
+  folder: string,
+  signal: AbortSignal,
+): Promise<string[] | undefined> {
   if ((await folders.placeInRepository(folder)) === undefined) return [];
-  return await git.listTracked(folder, signal).catch(() => []);
+  return await git.listTracked(folder, signal).catch(() => undefined);
 }
 
 export async function withoutIgnoredFiles(
@@ -104,11 +108,12 @@ export async function withoutIgnoredFiles(
   const named = [...candidates, ...new Set(unbuilt.map((name) => path.posix.basename(name)))];
   const found = await folders.translateGitignore(folder, { withExcludes: true, named });
   const ignored = new Set(found.names);
-  const tracked = new Set((await listTracked(tools, folder, signal)).flatMap(withParents));
+  const listed = await listTracked(tools, folder, signal);
+  const tracked = new Set(listed?.flatMap(withParents));
   const isIgnored = (name: string): boolean =>
     !tracked.has(name) && withParents(name).some((each) => ignored.has(each));
-  const envFiles = candidates.filter(
-    (name) => isIgnored(name) || (found.isFolderIgnored === true && !tracked.has(name)),
+  const envFiles = candidates.filter((name) =>
+    listed === undefined ? isIgnored(name) || found.isFolderIgnored === true : !tracked.has(name),
   );
 
   const isBuilt = site?.root !== undefined && isIgnored(`${site.root}index.html`);
@@ -130,7 +135,7 @@ export async function withoutIgnoredFiles(
     envFiles,
     notes: [
       envFiles.length > 0 &&
-        `Git ignores ${joinNames(envFiles)}, so the build gets only the public values, such as VITE_*. Set the others with Set App Configuration. To send a whole file, name it in a COPY.`,
+        `Git does not track ${joinNames(envFiles)}, so the build gets only the public values, such as VITE_*. Set the others with Set App Configuration. To send a whole file, commit it, or name it in a COPY.`,
       others.length > 0 &&
         `Git ignores ${joinNames(others)}, so the site is built without that. To publish a file, commit it, or add !PATH as the last line of .dockerignore.`,
     ].filter((note) => note !== false),

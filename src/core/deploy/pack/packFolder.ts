@@ -19,6 +19,7 @@ import { joinNames } from '../../model/format';
 import type { FolderReader, GitClient } from '../../ports/programs';
 import { findLostPassword } from './generatedSite';
 import { withoutIgnoredFiles, type WithoutIgnored } from './ignoredFiles';
+import { findRegistryCopy } from './registryCopies';
 
 export interface PreparedFolder extends WithoutIgnored {
   readonly port: number | undefined;
@@ -89,6 +90,7 @@ export async function packFolder(
   const project = await openProject(folders, folder);
   const files = packed.names.filter((name) => !packed.isFolder(name));
   refuse(await findLostPassword((file) => project.read(file), instructions, files));
+  refuse(await findRegistryCopy(project, { place, instructions, files }));
   if (
     !packed.names.includes('Procfile') &&
     (await folders.readText(folder, `${place}Procfile`).catch(() => '')) !== undefined

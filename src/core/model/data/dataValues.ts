@@ -11,9 +11,10 @@ export const isGuardedFromTools = (name: string, value: string): boolean =>
 export const isSwitch = (value: string): boolean =>
   /^(?:true|false|yes|no|on|off|none|enabled?|disabled?)$/i.test(value);
 
-/** A number, such as the size of a pool, is no address, unless it is a port or the number of a Redis database. */
+/** A number, such as the size of a pool, is no address, unless it is a port or a database's. As in `RESET_DB=1`, 0 and 1 are switches outside Redis. */
 export function leadsToData(name: string, value: string): boolean {
-  if (isSwitch(value) || (/^\d*$/.test(value) && !/(?:PORT|DB|DATABASE)$/i.test(name))) return false;
+  if (isSwitch(value) || (/^[01]$/.test(value) && !/REDIS|VALKEY/i.test(name))) return false;
+  if (/^\d*$/.test(value) && !/(?:PORT|DB|DATABASE)$/i.test(name)) return false;
   return (
     isGuardedFromTools(name, value) ||
     /(?:^|_)(?:RDS|SQL|SUPABASE)_|^DB(?:HOST|NAME)/i.test(name) ||

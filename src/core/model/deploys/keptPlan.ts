@@ -8,6 +8,8 @@ export interface PlannedApp {
   readonly build?: (Origin & { readonly port?: number | undefined }) | undefined;
   /** `isDeclared`: a file of the project has the command. Otherwise the plan has chosen it. */
   readonly release?: { command: string; isDeclared: boolean } | undefined;
+  /** It has SQL files or a command for an empty database. */
+  readonly hasInit?: boolean | undefined;
   /** The command of a worker that no file of the project declares. */
   readonly guessedWorker?: string | undefined;
   /** By process type, for the workers that need longer than usual. */

@@ -6,6 +6,7 @@ import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { readFolder } from '../../../../src/core/deploy/guess/facts/folder';
 import { draftsOf } from '../../../../src/core/deploy/guess/templates/drafts';
 import { findFallback } from '../../../../src/core/deploy/guess/templates/fallbacks';
+import { folderOf } from './plans';
 
 const recorded = (name: string): string => readFileSync(`test/fixtures/failures/steps/${name}.txt`, 'utf8');
 
@@ -59,4 +60,16 @@ describe('The Dockerfile for a second build', () => {
     assert.match(dockerfile, /^CMD .*collectstatic/m);
     assert.doesNotMatch(dockerfile, /^RUN .*collectstatic/m);
   });
+});
+
+describe('The first Dockerfile of a Next.js app with a database', () => {
+  for (const [next, isCompiled] of Object.entries({ '14.1.4': false, '14.2.5': true, '^15.0.0': true, '16': true }))
+    it(`renders ${isCompiled ? 'no page' : 'its pages'} in advance with version ${next}`, async (t) => {
+      const folder = await folderOf(t, {
+        'package.json': JSON.stringify({ scripts: { build: 'next build' }, dependencies: { next, pg: '8' } }),
+        'app/page.js': 'connect(process.env.DATABASE_URL)',
+      });
+      const [draft] = draftsOf(await readFolder(folderReader, folder));
+      assert.equal(draft?.dockerfile.includes('--experimental-build-mode compile'), isCompiled);
+    });
 });

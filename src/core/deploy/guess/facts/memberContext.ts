@@ -29,6 +29,9 @@ export async function withMemberContext(folders: FolderReader, source: FolderSou
 
 const INSTALLS_PACKAGES = /\b(?:npm|pnpm|yarn|bun)\W{1,4}(?:ci|i|install)\b(?! -g\b| --global)|\byarn ?(?:$|&|--)/;
 
+export const installsPackages = ({ name, rest }: Instruction): boolean =>
+  name === 'RUN' && INSTALLS_PACKAGES.test(rest);
+
 /**
  * For the folder that is sent. A lock file of the member's own shows that it means the published package.
  * @throws ClusterError invalidInput if its build would ask the registry for a sibling
@@ -38,7 +41,7 @@ export async function refuseWithoutSiblings(
   folder: string,
   instructions: readonly Instruction[],
 ): Promise<void> {
-  if (!instructions.some(({ name, rest }) => name === 'RUN' && INSTALLS_PACKAGES.test(rest))) return;
+  if (!instructions.some(installsPackages)) return;
   const workspace = await readWorkspace(folders, folder);
   if (workspace === undefined) return;
   const node = await readNode(await openProject(folders, folder));

@@ -134,13 +134,13 @@ export async function readWorkspace(folders: FolderReader, member: string): Prom
 }
 
 /** The other members that this one lists. npm and Yarn 1 write such a dependency like one on a published package. */
-export function listedSiblings({ others }: Workspace, { manifest }: Member): Member[] {
+export function listedSiblings({ others }: Pick<Workspace, 'others'>, { manifest }: Member): Member[] {
   const listed = { ...manifest.peerDependencies, ...packagesOf(manifest) };
   return others.filter((other) => Object.hasOwn(listed, other.manifest.name));
 }
 
 /** These members and all that they list, each after its own dependencies. */
-export function withDependencies(workspace: Workspace, members: readonly Member[]): Member[] {
+export function withDependencies(workspace: Pick<Workspace, 'others'>, members: readonly Member[]): Member[] {
   const seen = new Set<Member>();
   function visit(member: Member): Member[] {
     if (seen.has(member)) return [];

@@ -6,11 +6,14 @@ import { pages, toBase, unfit } from './outputs';
 
 const MODE = '--experimental-build-mode';
 
-/** Since version 15.3, the public values are put in by a mode of their own. */
-function hasModeForValues(code: Code): boolean {
+function isAtLeast(code: Code, wantedMajor: number, wantedMinor: number): boolean {
   const [major = 0, minor = 0] = findPackage(code, 'next', true)?.range?.match(/\d+/g)?.map(Number) ?? [];
-  return major > 15 || (major === 15 && minor >= 3);
+  return major > wantedMajor || (major === wantedMajor && minor >= wantedMinor);
 }
+
+const hasModes = (code: Code): boolean => isAtLeast(code, 14, 2);
+/** Since version 15.3, the public values are put in by a mode of their own. */
+const hasModeForValues = (code: Code): boolean => isAtLeast(code, 15, 3);
 
 function buildWithoutPages(code: Code): BuildWithoutPages {
   const { build: script = '', postbuild, 'heroku-postbuild': ofHeroku } = code.scripts;
@@ -21,7 +24,7 @@ function buildWithoutPages(code: Code): BuildWithoutPages {
   const isStandalone = Object.values(code.scripts).some((line) => line.includes('.next/standalone'));
   return {
     sign: /Error occurred prerendering page|Failed to collect page data/,
-    isReliable: takesOption && hasModeForValues(code) && !isStandalone,
+    isReliable: takesOption && hasModes(code) && !isStandalone,
     commands(build) {
       const separator = build.startsWith('npm ') ? ' --' : '';
       return [

@@ -11,7 +11,7 @@ import { PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
 import { ratio, s, type Pair } from './ratio';
-import { takeRedisRates } from './redis';
+import { takeRedisFigures } from './redis';
 
 const count = v.parse(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(9)), Number(process.argv[2]));
 const skipped = v.parse(v.array(v.picklist(PARTS)), process.argv.slice(3));
@@ -39,7 +39,7 @@ for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
 const firstDeploys = skipped.includes('first') ? [] : await takeFirstDeploys(count);
 const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count, skipped);
 const folder = skipped.includes('folder') ? [] : await takeFolderFigures();
-const redis = skipped.includes('redis') ? [] : await takeRedisRates(count);
+const redis = skipped.includes('redis') ? [] : await takeRedisFigures(count);
 
 /** One figure of both contenders, from each run that has it. */
 const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
@@ -117,7 +117,7 @@ const rows = [
   ),
   ...(database?.rows ?? []),
   ...folder,
-  ...ratio('valkey-benchmark, beside four plain replicas', redis, { limit: 0.7, isMinimum: true }, whole),
+  ...redis,
   processor,
 ];
 process.stdout.write(JSON.stringify(rows));

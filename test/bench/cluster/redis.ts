@@ -1,5 +1,6 @@
 /** An app's Redis on five nodes, beside a plain Valkey with a replica on each of the same nodes. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { clusterTag } from '../../../src/core/model/cluster/cluster';
 import { REDIS_HOST } from '../../../src/protocol/redis';
 import { askAgent } from '../../cluster/rig/database';
@@ -8,13 +9,30 @@ import { containers, nodesOf } from '../../cluster/rig/nodes';
 import { waitForRedis } from '../../cluster/rig/redis';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { notesOf } from './figures';
+import { ratio, type Pair } from './ratio';
 
 const noted = notesOf('redis');
 const APP = 'bench';
 const PLAIN_PORT = 7379;
+const GOAL = { limit: 0.7, isMinimum: true } as const;
+const MANY = { clients: 50, commands: 50_000 };
+const ONE = { clients: 1, commands: 5_000 };
+
+type Load = typeof MANY;
+
+interface Target {
+  readonly host: string;
+  readonly port: number;
+  readonly password?: string;
+}
+
+const whole = (rate: number): string => rate.toFixed(0);
+const ms = (time: number): string => `${time.toFixed(2)} ms`;
+/** The rate of as many reads as writes. */
+const mixed = (writes: number, reads: number): number => 2 / (1 / writes + 1 / reads);
 
 /** The client is on the node of a replica, as most processes of an app are. */
-export async function takeRedisRates(runs: number): Promise<{ ours: number; plain: number }[]> {
+export async function takeRedisFigures(runs: number) {
   const operator = await openOperator('benchredis');
   const { id } = await operator.clusters.create(swarmSpec('benchredis'), context);
   try {
@@ -32,26 +50,48 @@ export async function takeRedisRates(runs: number): Promise<{ ours: number; plai
         `mkdir /srv/plain; cd /srv/plain; ln -s /usr/bin/valkey-check-rdb valkey-server
         ./valkey-server --daemonize yes --port ${PLAIN_PORT} --protected-mode no --save '' --appendonly yes ${name === primary ? '' : `--replicaof ${host} ${PLAIN_PORT}`}`,
       );
-    const plain = `-h ${host} -p ${PLAIN_PORT}`;
     await eventually(async () =>
-      assert.equal(await shell(client, `valkey-cli ${plain} info | grep -c state=online`), '4'),
+      assert.equal(await shell(client, `valkey-cli -h ${host} -p ${PLAIN_PORT} info | grep -c state=online`), '4'),
     );
 
-    const { port, password } = await askAgent(cluster, client, 'redisLogin', { app: APP });
-    const rateOf = async (target: string): Promise<number> => {
-      const csv = await shell(client, `valkey-benchmark ${target} -t set,get -n 50000 --csv`);
-      const [set = NaN, get = NaN] = [...csv.matchAll(/^"[SG]ET","([\d.]+)"/gm)].map(([, rate]) => Number(rate));
-      return 2 / (1 / set + 1 / get);
-    };
-    const rates = [];
-    while (rates.length < runs)
-      rates.push(
-        noted('rates', {
-          plain: await rateOf(plain),
-          ours: await rateOf(`-h ${REDIS_HOST} -p ${port} -a ${password}`),
-        }),
-      );
-    return rates;
+    const login = await askAgent(cluster, client, 'redisLogin', { app: APP });
+    const script = readFileSync('test/bench/cluster/redisWrites.cjs', 'utf8');
+    await cluster.onNode(client, 'sudo', 'sh', '-c', 'printf %s "$0" > /srv/writes.cjs', script);
+
+    async function rateOf(command: 'set' | 'get', { host, port, password }: Target, { clients, commands }: Load) {
+      const target = `-h ${host} -p ${port}${password === undefined ? '' : ` -a ${password}`}`;
+      const csv = await shell(client, `valkey-benchmark ${target} -t ${command} -c ${clients} -n ${commands} --csv`);
+      return Number(/^"[SG]ET","([\d.]+)"/m.exec(csv)?.[1]);
+    }
+    const safeWritesOf = async ({ host, port, password = 'wait' }: Target, { clients, commands }: Load) =>
+      Number(await shell(client, `node /srv/writes.cjs ${host} ${port} ${password} ${clients} ${commands}`));
+    async function compare(name: string, measure: (target: Target) => Promise<number>): Promise<Pair<number>[]> {
+      const pairs = [];
+      while (pairs.length < runs) {
+        const plain = await measure({ host, port: PLAIN_PORT });
+        pairs.push(noted(name, { plain, ours: await measure({ host: REDIS_HOST, ...login }) }));
+      }
+      return pairs;
+    }
+
+    const safe = await compare('rates', async (to) =>
+      mixed(await safeWritesOf(to, MANY), await rateOf('get', to, MANY)),
+    );
+    const write = await compare('write', async (to) => 1000 / (await safeWritesOf(to, ONE)));
+    const read = await compare('read', async (to) => 1000 / (await rateOf('get', to, ONE)));
+    await operator.redis.set(id, APP, { isCache: true }, context);
+    // The connections to a cache no longer come from the relay on the primary's node.
+    const info = `valkey-cli --no-auth-warning -h ${REDIS_HOST} -p ${login.port} -a ${login.password} client info`;
+    await eventually(async () => assert.doesNotMatch(await shell(client, info), new RegExp(` addr=${host}:|^$`)));
+    const cache = await compare('cache', async (to) =>
+      mixed(await rateOf('set', to, MANY), await rateOf('get', to, MANY)),
+    );
+    return [
+      ...ratio('Redis, beside a plain Valkey with WAIT 2', safe, GOAL, whole),
+      ...ratio('Redis as a cache, beside a plain Valkey', cache, GOAL, whole),
+      ...ratio("One client's write to Redis, beside one with WAIT 2", write, {}, ms),
+      ...ratio("One client's read from Redis", read, {}, ms),
+    ];
   } finally {
     operator.dispose();
     await containers.destroy(clusterTag(id));

@@ -4,10 +4,13 @@
  */
 
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
 import { COUNTING_RULES } from '../../../src/agent/router/counting';
+import { CHOOSE_GATE, gateRules } from '../../../src/agent/router/gateRules';
+import type { Gate } from '../../../src/agent/router/gates';
 import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import type { Routing } from '../../../src/agent/router/routes';
 import type { AppPath } from '../../../src/core/model/apps/appPaths';
@@ -18,6 +21,8 @@ import { plainConfig } from './rate';
 const COUNTED_REQUESTS = 200;
 const TIMED = { rounds: 21, connections: 30, requests: 100 };
 const PAGE = `${'x'.repeat(1023)}.`;
+const PASSWORD = 'abcde-fghjk-mnpqr-stuvw';
+const LOGIN = `Authorization: Basic ${btoa(`ann:${PASSWORD}`)}\r\n`;
 const RULES = {
   'X-Forwarded headers': /^ +(?:http-request|acl) .*(?:forwarded|proxyProto).*$/gim,
   'counting and logging': COUNTING_RULES,
@@ -53,8 +58,11 @@ const addresses = processes.map(({ server }) => `${server.address}:${server.port
 const plain = plainConfig(addresses).replace('global', 'global\n  nbthread 1');
 
 /** Without the ports that the lab's own router has. Even a slow run must reuse its connections, as a busy router does. */
-async function configOf(routing: Partial<Routing>, paths: AppPath[] = []): Promise<string> {
-  await router.serve([routeOf('shop', processes, { stickyOnCookie: true, paths })], routing);
+async function configOf(routing: Partial<Routing>, paths: AppPath[] = [], gate?: Gate): Promise<string> {
+  await router.serve(
+    [{ ...routeOf('shop', processes, { stickyOnCookie: true, paths }), ...(gate && { gate }) }],
+    routing,
+  );
   return readFileSync(router.root + HAPROXY_CONFIG, 'utf8')
     .replace(/^listen images[^]*?(?=^backend unknown)/m, '')
     .replace(/^ +bind .* ssl .*$/m, '')
@@ -151,6 +159,19 @@ const withPath = await countInstructions(await configOf({}, [{ prefix: '/api', a
 rows.push({ name: 'a cluster with a path', value: withPath - all, unit: 'instructions more' });
 const loggedIn = await countInstructions(ours, `Cookie: deis-process-shop=${processes[0]?.server.id}\r\n`);
 rows.push({ name: "the router's cookie", value: loggedIn - all, unit: 'instructions more' });
+
+const withoutGates = await countInstructions((await configOf({})).replace(gateRules([]), '').replace(CHOOSE_GATE, ''));
+assert.ok(withoutGates < all);
+const hash = createHash('sha256').update(PASSWORD).digest('hex').toUpperCase();
+const withPassword = await configOf({}, [], { password: { hash, open: ['/webhooks'] } });
+const cookie = `Cookie: deis-pass-shop=${hash}\r\n`;
+const GATES = [
+  ['an app without a password', all, 1.05],
+  ['a password, with its cookie', await countInstructions(withPassword, cookie), 1.15],
+  ['a password that the browser also repeats', await countInstructions(withPassword, cookie + LOGIN), 1.15],
+] as const;
+for (const [name, count, limit] of GATES)
+  rows.push({ name: `${name}, against a router without those rules`, value: count / withoutGates, unit: '', limit });
 
 // The routers end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

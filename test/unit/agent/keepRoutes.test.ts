@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { keepRoutes } from '../../../src/agent/daemon/keepRoutes';
+import { listGates, tokenOf } from '../../../src/agent/router/gates';
 import { haproxyFiles } from '../../../src/agent/router/haproxyConfig';
 import { planRoutes, type Routing } from '../../../src/agent/router/routes';
 import { repeat, SECOND } from '../../../src/agent/system/timing';
@@ -21,7 +23,9 @@ async function startAgent(test: TestContext, { hasRouter = true } = {}) {
 
   /** Each rotation that the router has got. */
   const rotations: string[] = [];
+  const tokens: (string | undefined)[] = [];
   const serve = async ({ routes }: Routing) => {
+    if (routes[0]?.servers.length === 1) tokens.push(tokenOf(routes[0].gate));
     const rotation = routes.flatMap(({ servers }) => servers.map(({ address, port }) => `${address}:${port}`)).join();
     if (rotation !== rotations.at(-1)) rotations.push(rotation);
   };
@@ -29,7 +33,7 @@ async function startAgent(test: TestContext, { hasRouter = true } = {}) {
   await cluster.start();
   await cluster.run(async (agent) => repeat('router', SECOND, await keepRoutes(agent, { plan: () => undefined })));
   await cluster.pass(60);
-  return { cluster, own, second, rotations };
+  return { cluster, own, second, rotations, tokens };
 }
 
 describe('An agent that starts', () => {
@@ -62,6 +66,24 @@ describe('An agent that starts', () => {
       await started.cluster.pass(15);
       assert.deepEqual(started.rotations, ['node-2:4000', '']);
     });
+
+  it('keeps an app closed whose gate it has missed, until it has the records', async (test) => {
+    const { cluster, own, second, tokens } = await startAgent(test, { hasRouter: false });
+    const modes = { password: { hash: 'A'.repeat(64), open: [] }, gateChangedAt: Date.now() + 1 };
+    let rejoin = (): void => undefined;
+    const hasJoined = new Promise<void>((resolve) => (rejoin = resolve));
+    const frozen = cluster.on(own, ({ view }) => view.whileFrozen(() => hasJoined));
+    const app = await cluster.run(() => updateApp('shop', (old) => ({ ...old, modes })), second);
+    second.report = { containers: [WEB], gates: listGates([app]) };
+    second.isStalled = false;
+    await cluster.pass(5);
+    assert.ok(tokens.length > 0 && tokens.every((token) => token !== undefined && token !== modes.password.hash));
+
+    rejoin();
+    await frozen;
+    await cluster.pass(5);
+    assert.equal(tokens.at(-1), modes.password.hash);
+  });
 
   it('has no such route after a reboot', async (test) => {
     assert.deepEqual((await startAgent(test, { hasRouter: false })).rotations, ['']);

@@ -24,6 +24,7 @@ import { withCurrentCheck } from './healthOfRelease';
 import type { ChangeKind } from '../releases/changeKind';
 import { adviseOnInit, isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../../system/unexpected';
+import { settleModes } from './currentModes';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
 import { withCommandSource } from './commandSource';
@@ -205,16 +206,19 @@ async function carryOut(
   }
   let running: AppRecord;
   try {
-    running = await rollOutWithConnections(agent, stream, what, { old, app, data, startSeconds, checkLock });
+    const settle = () => settleModes(old, { before, data, isDeploy: what === 'deploy' });
+    const current = { ...app, modes: await patiently(settle, stream.signal) };
+    running = await rollOutWithConnections(agent, stream, what, { old, app: current, data, startSeconds, checkLock });
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
-    await edit(({ change, plan = running.plan, builtOn, checks }) => ({
+    await edit(({ change, plan = running.plan, builtOn, checks, modes }) => ({
       ...running,
       tableHashes,
       change,
       plan,
       builtOn,
       checks,
+      modes,
     }));
   } catch (error) {
     throw await undo(agent, stream, name, checkLock, error);

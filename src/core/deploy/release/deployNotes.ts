@@ -19,10 +19,7 @@ export const describeBadAnswer = (status: number | undefined): string =>
  * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.
  * `httpsAddress` is the app's, if it has one on this computer.
  */
-export function describeFirstPage(
-  visit: Visit & { readonly isClosed?: boolean | undefined },
-  httpsAddress?: string,
-): string | undefined {
+export function describeFirstPage(visit: Visit, httpsAddress?: string): string | undefined {
   const { status, leadsTo, needsHttps, needsCertificate, isClosed } = visit;
   if (leadsTo !== undefined) return `Its first page leads to ${leadsTo}, which this cluster does not serve.`;
   const notes = isClosed === true ? ['It stays closed to visitors until you turn maintenance off.'] : [];

@@ -1,0 +1,56 @@
+/** A folder that runs already, and is deployed under a second name, is usually a copy for staging. */
+import path from 'node:path';
+import { setModes } from '../../../apps/setModes';
+import { suggestAppName } from '../../../model/apps/appRules';
+import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
+import { describeOrigin } from '../../../model/deploys/origin';
+import { buildOf } from '../../file/appFile';
+import { hasCommit } from '../../source/appOfFolder';
+import type { Flow } from '../shared/flow';
+import type { ComparedFile } from './proposeFile';
+
+/** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
+function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top }: ComparedFile) {
+  const { id } = cluster;
+  const build = named[0] && buildOf(named[0]);
+  const usual = flow.questions.staging?.usualAppOf(cluster, folder);
+  const namesake = suggestAppName(flow.apps.rulesOf(id), path.basename(folder));
+  return flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
+    const all = await flow.apps.list(id, context.signal);
+    // A new try of a copy asks no more.
+    if (all.some((each) => each.id === named[0]?.name && each.modes?.password !== undefined)) return undefined;
+    const released = all.filter(({ structure }) => Object.keys(structure).length > 0);
+    const running = await Promise.all(
+      released.map(async ({ id: app }) => ({ app, ...(await flow.plans.read(id, app, context)) })),
+    );
+    for (const each of running) {
+      const { app, plan, origin } = each;
+      // Another Dockerfile of the folder makes another app.
+      const isSameBuild = describeOrigin(origin && { ...origin, top }) === describeOrigin(build && { ...build, top });
+      if ((plan?.app ?? app) !== app || !isSameBuild) continue;
+      if (app === usual || app === namesake) return app;
+      if (origin?.top === top && (await hasCommit(flow.parts.deps.deployTools, folder, each, context.signal)))
+        return app;
+    }
+    return undefined;
+  });
+}
+
+/** Call it before anything is created. */
+export async function wantsStaging(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile): Promise<boolean> {
+  const { staging } = flow.questions;
+  const { app, named, proposal, running } = compared;
+  const hasOthers = [...running.internalNames.keys()].some((other) => named.every(({ name }) => name !== other));
+  if (staging === undefined || proposal.isReleased || named[0]?.name !== app || !hasOthers) return false;
+  const original = await findOriginal(flow, cluster, compared);
+  return original !== undefined && (await staging.offer({ cluster, app }, original));
+}
+
+/** The apps exist, and the cluster has their plan, so one password covers them all. An error stops the deploy before its first build. */
+export async function protectCopy(flow: Flow, cluster: ClusterSnapshot, { app, named }: ComparedFile): Promise<void> {
+  const { password } = await flow.display.step(`Protecting ${app}`, async (context) => {
+    for (const { name } of named.slice(1)) await setModes(flow, cluster.id, name, { areJobsOff: true }, context);
+    return await setModes(flow, cluster.id, app, { password: 'new', areJobsOff: true }, context);
+  });
+  if (password !== undefined) flow.questions.staging?.showPassword(app, password);
+}

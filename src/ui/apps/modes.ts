@@ -1,9 +1,9 @@
 /** A password, paused work and maintenance, as App Settings offers them to users and programs. */
-import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { setModes } from '../../core/apps/setModes';
 import {
   MODE_LIMITS,
+  modesForPrograms,
   openPathsProblem,
   PAGE_TOO_LARGE,
   type AppModes,
@@ -21,35 +21,35 @@ import { showPassword } from '../calls/showPassword';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
 import type { Call } from '../target';
 
-/** The last two are only in results, which a program may pass back. */
-export const MODE_ARGUMENTS = [
-  'password',
-  'openPaths',
-  'jobs',
-  'maintenance',
-  'maintenancePage',
-  'newPassword',
-  'ownerLinks',
-];
+/** `modes` is only in results. It is ignored, so that a program which copies the settings of production leaves staging protected. */
+export const MODE_ARGUMENTS = ['password', 'openPaths', 'jobs', 'maintenance', 'maintenancePage', 'modes'];
 
-/** Only what differs from `current`, so that a result can be passed back. Maintenance is repeated, because that gives its links. */
-export function readModeChanges(args: Arguments, current: AppModes = {}): ModeChanges {
-  const wish = (name: string, now: boolean): boolean | undefined =>
-    args.has(name) && args.boolean(name, now) !== now ? !now : undefined;
-  const isNew = args.value('password') === 'new';
-  const hasPassword = isNew ? undefined : wish('password', current.password !== undefined);
-  const openPaths = args.has('openPaths') && hasPassword !== false ? [...args.strings('openPaths')] : undefined;
-  const hasJobs = wish('jobs', current.areJobsOff !== true);
-  const isClosed = args.boolean('maintenance', false) || wish('maintenance', current.maintenance !== undefined);
-  return {
-    ...(isNew && { password: 'new' }),
-    ...(hasPassword !== undefined && { password: hasPassword ? 'on' : 'off' }),
-    ...(openPaths && !isDeepStrictEqual(openPaths, current.password?.open ?? []) && { openPaths }),
-    ...(hasJobs !== undefined && { areJobsOff: !hasJobs }),
-    ...(isClosed !== undefined && { isClosed }),
-    ...(args.has('maintenancePage') && { page: args.string('maintenancePage') }),
-  };
+function readPassword(args: Arguments): ModeChanges['password'] {
+  if (args.value('password') === 'new') return 'new';
+  // The usual error would repeat the value.
+  if (typeof args.value('password') === 'string')
+    throw invalidInput('"password" must be true, false or "new", because the cluster generates it.');
+  return args.boolean('password', false) ? 'on' : 'off';
 }
+
+/** A null restores the default. */
+export const readModeChanges = (args: Arguments): ModeChanges => ({
+  ...(args.has('password') && { password: readPassword(args) }),
+  ...(args.has('openPaths') && { openPaths: args.value('openPaths') === null ? [] : args.strings('openPaths') }),
+  ...(args.has('jobs') && { areJobsOff: !args.boolean('jobs', true) }),
+  ...(args.has('maintenance') && { isClosed: args.boolean('maintenance', false) }),
+  ...(args.has('maintenancePage') && { page: args.string('maintenancePage') }),
+});
+
+/** For the result of a program. It is empty while no mode is on. */
+export const reportModes = (modes: AppModes | undefined, { password, links }: ChangedModes) =>
+  modes && {
+    modes: {
+      ...modesForPrograms(modes),
+      ...(password !== undefined && { newPassword: password }),
+      ...(links.length > 0 && { ownerLinks: links }),
+    },
+  };
 
 export async function changeModes(call: Call, found: FoundApp, changes: ModeChanges): Promise<ChangedModes> {
   const { core, cluster, app } = found;

@@ -62,6 +62,7 @@ export const CertificateBundle = validatedText(bundleSizeProblem);
 const OF_OWN_CERTIFICATE = {
   to: 'anyNode',
   waitsForQuorum: true,
+  ability: 'https',
   needs: [{ version: 10, feature: 'A certificate of your own' }],
   result: v.object({ message: v.string(), warning: v.optional(v.string()) }),
 } as const;

@@ -48,6 +48,8 @@ describe('HTTPS in the window', () => {
 
   async function run(id: string, argument?: unknown): Promise<unknown> {
     const https: Operator['apps']['https'] = {
+      addCertificate: () => assert.fail(),
+      removeCertificate: () => assert.fail(),
       findProblem: () => undefined,
       isOnInternet: () => true,
       findPlainValues: () => Promise.resolve({}),

@@ -1,3 +1,4 @@
+import { isWildcard, parentOf } from '../../core/model/apps/wildcards';
 import { internalHost } from '../../core/model/cluster/names';
 import type { Agent } from './agent';
 import { createAppRecord, ignoreMissingApp, noSuchApp, removeAppRecord, updateApp } from '../cluster/appRecord';
@@ -6,7 +7,9 @@ import { claimDomain, releaseDomain } from '../cluster/domainRecord';
 import { updateStore } from '../cluster/redisRecord';
 import { removeUnusedReleases } from '../cluster/releaseRecord';
 import { readState } from '../cluster/state';
+import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
+import { removeInstalledOf, removeUnusedInstalled } from '../https/installedCalls';
 import type { Input } from '../../protocol';
 import { defaultHost } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
@@ -39,13 +42,15 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
     for (const { domain, app: owner } of state.domains) if (owner === app) await releaseDomain(domain, app);
     const store = redis && state.redis?.stores.find((each) => each.app === app);
     if (store !== undefined) await updateStore(store.id, (each) => ({ ...each, wasPaused: pause !== undefined }));
+    await removeInstalledOf(app);
     await removeAppRecord(app);
   }).catch(ignoreMissingApp);
   await removeUnusedReleases(app);
   await waitForRouters(agent.peers, app, ({ hosts }) => hosts.length === 0);
 }
 
-export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDomain'>): Promise<void> {
+export async function addDomain(agent: Agent, { app, domain }: Input<'addDomain'>): Promise<void> {
+  if (isWildcard(domain)) requireAgents(agent, 10, 'A wildcard');
   const state = await readState();
   const record = state.apps.find(({ name }) => name === app);
   if (record === undefined) throw noSuchApp(app);
@@ -54,6 +59,11 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
     throw new AgentError(
       'invalidInput',
       `Names such as ${domain} are for requests between apps, and never answer from outside. Choose another domain.`,
+    );
+  if (isWildcard(domain) && parentOf(domain) === state.cluster?.domain)
+    throw new AgentError(
+      'invalidInput',
+      `${domain} would cover the addresses of the cluster's apps. Choose another domain, such as *.${app}.${parentOf(domain)}.`,
     );
   const named = state.apps.find(({ name }) => defaultHost(state, name) === domain);
   if (named !== undefined)
@@ -65,7 +75,7 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
     );
   const owner = await claimDomain(domain, app);
   if (owner !== app) throw domainTaken(domain, owner);
-  await waitForRouters(peers, app, ({ hosts }) => hosts.includes(domain));
+  await waitForRouters(agent.peers, app, ({ hosts }) => hosts.includes(domain));
 }
 
 export async function removeDomain({ peers }: Agent, { app, domain }: Input<'removeDomain'>): Promise<void> {
@@ -75,6 +85,7 @@ export async function removeDomain({ peers }: Agent, { app, domain }: Input<'rem
       ? { ...record, settings: { ...record.settings, primaryDomain: null } }
       : record,
   ).catch(ignoreMissingApp);
+  await removeUnusedInstalled(app);
   await waitForRouters(
     peers,
     app,

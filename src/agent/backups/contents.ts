@@ -4,16 +4,18 @@ import { formatSize } from '../../core/model/format';
 import { URL_SCHEMES } from '../../core/model/data/database';
 import { redisMemoryProblem } from '../../core/model/data/redis';
 import { folderPathProblem } from '../../core/model/data/folders';
-import { Domain, Networks, Settings } from '../../protocol';
+import { AppDomain, Domain, Networks, Settings } from '../../protocol';
 import { AlertSettings } from '../../protocol/alerts';
 import { DatabaseId } from '../../protocol/database/apps';
 import { LIMITS, processTypeProblem } from '../../protocol/rules';
 import { AppName, validatedText, text, integer } from '../../protocol/schemas';
 import { FolderBucket } from '../../protocol/folders';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
+import { InstalledRecord } from '../cluster/installedRecord';
 import { ReleaseData } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
+import { AppsOfKey } from '../../protocol/git';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
 import { TableHashes } from '../../protocol/deploy/tables';
 import type { Repository } from './repository';
@@ -44,7 +46,9 @@ const SavedApp = v.object({
   settings: Settings,
   plan: v.optional(KeptPlanSchema),
   tableHashes: v.optional(TableHashes),
-  domains: v.pipe(v.array(Domain), v.maxLength(LIMITS.domainsOfApp)),
+  domains: v.pipe(v.array(AppDomain), v.maxLength(LIMITS.domainsOfApp)),
+  /** Those that the owner has installed, with their keys. */
+  certificates: v.optional(v.array(v.object({ record: InstalledRecord, pem: v.string() }))),
   databases: v.array(v.object({ id: DatabaseId, lifetime: v.optional(v.string()), scheme: v.picklist(URL_SCHEMES) })),
   redis: v.optional(
     v.object({
@@ -72,11 +76,16 @@ export type SavedApp = v.InferOutput<typeof SavedApp>;
 /** Also of the types that the saved release lacks. */
 export const allCountsOf = ({ formerScale, scale }: SavedApp): SavedApp['scale'] => ({ ...formerScale, ...scale });
 
+const SavedKey = v.object({ line: v.string(), comment: text(100) });
+
 const Contents = v.object({
-  format: v.literal(1),
+  /** Agents before version 10 refuse format 2, which has settings that they would leave out. */
+  format: v.picklist([1, 2]),
   domain: v.optional(Domain),
   trustedProxies: Networks,
-  gitKeys: v.pipe(v.array(v.object({ line: v.string(), comment: text(100) })), v.maxLength(LIMITS.gitKeys)),
+  gitKeys: v.pipe(v.array(SavedKey), v.maxLength(LIMITS.gitKeys)),
+  /** They are apart, because an older agent would restore them as keys for all apps. */
+  limitedGitKeys: v.optional(v.pipe(v.array(v.object({ ...SavedKey.entries, apps: AppsOfKey })), v.maxLength(LIMITS.gitKeys))),
   alerts: v.optional(AlertSettings),
   https: v.optional(HttpsRecord),
   certificates: v.array(v.object({ record: CertificateRecord, pem: v.string() })),

@@ -4,14 +4,18 @@
  */
 import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
+import { isWildcard } from '../../core/model/apps/wildcards';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
 import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/releases/pause';
 import { schemeOf, urlsOf } from '../cluster/databaseLinks';
 import type { AppRecord } from '../cluster/appRecord';
+import { domainsOfApp } from '../cluster/domainRecord';
+import { keysOf } from '../cluster/gitRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import { isUnderstood, readState, type State } from '../cluster/state';
 import { AgentError } from '../errors';
+import { readInstalled } from '../https/installedCalls';
 import { readPem } from '../https/store';
 import { blobsOf, listStoredTags, OWN_REGISTRY, readManifest, storedBlobFile } from '../deploy/registry';
 import { replaceFile } from '../system/files';
@@ -62,7 +66,8 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
     settings: app.settings ?? {},
     plan: app.plan,
     tableHashes: app.tableHashes,
-    domains: state.domains.flatMap((each) => (each.app === name ? each.domain : [])),
+    domains: domainsOfApp(state, name),
+    certificates: await readInstalled(state, name),
     databases: [...urlsOf(app)].map(([further, url]) => {
       const id = databaseIdOf(name, further);
       return { id, lifetime: lifetimeOf(state, id), scheme: schemeOf(url) };
@@ -81,6 +86,9 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
   return { ...saved, image: build && (await describeImage(app.name, build.tag)) };
 }
 
+const needsFormat2 = ({ domains, certificates = [] }: SavedApp): boolean =>
+  domains.some(isWildcard) || certificates.length > 0;
+
 /** It names each field, so that the provider's token and the cluster's own secrets stay out of the bucket. */
 export async function describeCluster(state: State): Promise<Contents> {
   if (!isUnderstood(state))
@@ -97,11 +105,13 @@ export async function describeCluster(state: State): Promise<Contents> {
     const pem = issued && (await readPem(issued.id));
     if (pem !== undefined) certificates.push({ record: { kind, domain, issued, hasPlainProxy }, pem });
   }
+  const keys = keysOf(state.git);
   return {
-    format: 1,
+    format: apps.some(needsFormat2) ? 2 : 1,
     domain: state.cluster?.domain,
     trustedProxies: state.cluster?.trustedProxies ?? [],
-    gitKeys: state.git?.keys.map(({ line, comment }) => ({ line, comment })) ?? [],
+    gitKeys: keys.flatMap(({ line, comment, apps: named }) => (named === undefined ? { line, comment } : [])),
+    limitedGitKeys: keys.flatMap(({ line, comment, apps: named }) => (named ? { line, comment, apps: named } : [])),
     alerts: state.alerts?.settings ?? state.apps.find(({ pause }) => pause?.alerts)?.pause?.alerts,
     https: state.https,
     certificates,

@@ -17,7 +17,7 @@ import { Domain, VERSION } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { listGates } from '../router/gates';
 import { RequestKey } from '../router/goodAnswers';
-import { routedSettings } from '../router/routes';
+import { allNames, routedSettings } from '../router/routes';
 import { alignPause, MINUTE } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
 import { answerSearch } from '../traffic/searchFiles';
@@ -76,6 +76,7 @@ async function readProgress({ containers, images, router }: Agent, app: string):
   const gitRevision = await readServedRevision();
   const { served } = router;
   const route = served?.routes.find((candidate) => candidate.app === app);
+  const hosts = route === undefined ? [] : allNames(route);
   return {
     tags: [...images.stored],
     gitRevision,
@@ -83,9 +84,10 @@ async function readProgress({ containers, images, router }: Agent, app: string):
     imageProblem: images.problem,
     routed: served && {
       domain: served.domain,
-      hosts: [...(route?.hosts ?? [])],
+      hosts,
       ids: route?.servers.map(({ id }) => id) ?? [],
-      hasHttps: served.tls !== undefined,
+      hasHttps: served.tls?.thumbprint !== undefined,
+      certificates: served.tls?.certificates.flatMap(({ host, id }) => (hosts.includes(host) ? id : [])),
       gateChangedAt: route?.gate && (route.gate.gateChangedAt ?? 0),
       settings: route && routedSettings(route.settings),
       trustedProxies: [...(served.trustedProxies ?? [])],

@@ -1,6 +1,8 @@
 /** The sshd of a node that has just returned may still know a removed key. So each request is checked against the current records. */
+import { joinNames } from '../../core/model/format';
+import type { GitKey } from '../../protocol/git';
 import type { Agent } from '../apps/agent';
-import type { GitRecord } from '../cluster/gitRecord';
+import { keysOf, type GitRecord } from '../cluster/gitRecord';
 import { readState, type State } from '../cluster/state';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
@@ -19,6 +21,22 @@ export async function readCurrentState({ view, peers }: Agent, stream: Stream): 
   return await patiently(() => readState(5_000), stream.signal).finally(() => clearTimeout(notice));
 }
 
+export const findKey = (git: GitRecord | undefined, fingerprint: string): GitKey | undefined =>
+  keysOf(git).find((key) => key.fingerprint === fingerprint);
+
+export const reaches = ({ apps }: GitKey, app: string): boolean => apps?.includes(app) ?? true;
+
+export const beyondLimit = ({ apps = [] }: GitKey, cause: string): AgentError =>
+  new AgentError(
+    'invalidInput',
+    `This key is limited to ${joinNames(apps)}, ${cause}. To change its apps, run Change Git Key Permission in VS Code.`,
+  );
+
+/** The refusal does not tell whether that app exists. @throws AgentError invalidInput */
+export function requireReach(key: GitKey, app: string): void {
+  if (!reaches(key, app)) throw beyondLimit(key, `so it can't reach ${app}`);
+}
+
 /** For releases and the app's log. */
-export const nameOfKey = ({ comment, fingerprint }: GitRecord['keys'][number]): string =>
+export const nameOfKey = ({ comment, fingerprint }: GitKey): string =>
   `git key ${comment || fingerprint}`;

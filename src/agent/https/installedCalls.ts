@@ -18,15 +18,17 @@ import { readBundle } from './bundle';
 import { domainsServedBy, installedFor, namesOfApp } from './installed';
 import { checkPem } from './ownCertificates';
 import { activeAccount, describeCertificate } from './schedule';
-import { idOf } from './store';
+import { idOf, readPem } from './store';
 
 const ROOTS_FILE = '/etc/ssl/certs/ca-certificates.crt';
 /** Every node reads their records every few seconds. */
 const MAX_OF_APP = 20;
 
+const FEATURE = 'A certificate of your own';
+
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
 
-export const installedOf = ({ installed = [] }: State, app: string): InstalledRecord[] =>
+const installedOf = ({ installed = [] }: State, app: string): InstalledRecord[] =>
   installed.filter((record) => record.app === app);
 
 async function removeAll(records: readonly InstalledRecord[]): Promise<void> {
@@ -41,17 +43,47 @@ export async function removeUnusedInstalled(app: string): Promise<void> {
   await removeAll(installedOf(state, app).filter((record) => domainsServedBy(state, record).length === 0));
 }
 
-export async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
+async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
   const name = installedName(record);
   if (!(await create(name, { [RECORD]: JSON.stringify(record) }, pem)))
     await update(name, InstalledRecord, (old) => ({ ...old, addedAt: record.addedAt }));
+}
+
+interface Saved {
+  readonly record: InstalledRecord;
+  readonly pem: string;
+}
+
+/** For a backup. One that has just been removed is left out. */
+export async function readInstalled(state: State, app: string): Promise<Saved[]> {
+  const saved: Saved[] = [];
+  for (const record of installedOf(state, app)) {
+    const pem = await readPem(record.id, installedName(record));
+    if (pem !== undefined) saved.push({ record, pem });
+  }
+  return saved;
+}
+
+/** Call it once the app has its domains. An expired certificate comes back too, and so does its alert. Returns notes. */
+export async function restoreInstalled(agent: Agent, app: string, saved: readonly Saved[]): Promise<string[]> {
+  if (saved.length === 0) return [];
+  requireAgents(agent, 10, FEATURE);
+  if (!hasLocalHttps((await readState()).cluster?.domain))
+    for (const { record, pem } of saved) await storeInstalled({ ...record, app, id: idOf(pem) }, pem);
+  await removeUnusedInstalled(app);
+  const kept = installedOf(await readState(), app).map(({ id }) => id);
+  return saved.flatMap(({ record: { names, expiresAt }, pem }) => {
+    const name = `Your certificate for ${joinNames(names, 3)}`;
+    if (!kept.includes(idOf(pem))) return `${name} is not restored, because ${app} can't use it in this cluster.`;
+    return expiresAt > Date.now() ? [] : `${name} has expired. Add a new one in App Settings.`;
+  });
 }
 
 export async function addCertificate(
   agent: Agent,
   { app, pem: text }: Input<'addCertificate'>,
 ): Promise<Result<'addCertificate'>> {
-  requireAgents(agent, 10, 'A certificate of your own');
+  requireAgents(agent, 10, FEATURE);
   const state = await readState();
   const owner = state.apps.find(({ name }) => name === app);
   if (owner === undefined) throw noSuchApp(app);

@@ -1,14 +1,11 @@
 /** The commands that change an app. Each checks what the editor would ask about, and then calls what the editor's request calls. */
-import { requireDomain } from '../../core/model/apps/appRules';
 import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
-import { addDomain, removeDomain } from '../apps/appCalls';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
 import { checkValues, withDatabase, withValues } from '../apps/values/databaseValues';
 import { dataForRollBack, previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
 import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
-import type { State } from '../cluster/state';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import { guardData } from './guards';
@@ -16,7 +13,6 @@ import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import { readInput } from './readInput';
 import type { RequestOf, TerminalResult } from './request';
-import { fallBackTo } from '../system/unexpected';
 
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
 
@@ -123,39 +119,3 @@ export async function setValues(operation: Operation, request: RequestOf<'config
 
 export const unsetValues = (operation: Operation, request: RequestOf<'config:unset'>): Promise<TerminalResult> =>
   changeValues(operation, request, Object.fromEntries(request.names.map((name) => [name, null])));
-
-export function addAppDomain(operation: Operation, { domain }: RequestOf<'domains:add'>): Promise<TerminalResult> {
-  const { agent, stream, app } = operation;
-  return keptInLog(operation, `domains:add ${domain}`, async () => {
-    await addDomain(agent, { app: app.name, domain });
-    stream.send({ event: 'output', text: `Visitors reach it once the DNS record of ${domain} points to the cluster.` });
-    return { lines: [`Added ${domain} to ${app.name}.`] };
-  });
-}
-
-async function findValuesWith({ apps }: State, domain: string): Promise<string[]> {
-  const found: string[] = [];
-  for (const { name: app, releases } of apps)
-    for (const [name, value] of Object.entries((await readRelease(releases[0])).config))
-      if (value.split(/[^\w.@-]/).includes(domain)) found.push(`${name} of ${app}`);
-  return found;
-}
-
-export function removeAppDomain(
-  operation: Operation,
-  { domain }: RequestOf<'domains:remove'>,
-): Promise<TerminalResult> {
-  const { agent, stream, state, app } = operation;
-  const domains = state.domains.flatMap((each) => (each.app === app.name ? each.domain : []));
-  requireDomain(app.name, domain, domains);
-  return keptInLog(operation, `domains:remove ${domain}`, async () => {
-    await removeDomain(agent, { app: app.name, domain });
-    const stale = await findValuesWith(state, domain).catch(fallBackTo([]));
-    if (stale.length > 0)
-      stream.send({
-        event: 'warning',
-        text: `These values still have the removed domain, so logins and forms may fail: ${joinNames(stale, Infinity)}. Change them with "deis config:set".`,
-      });
-    return { lines: [`Removed ${domain} from ${app.name}.`] };
-  });
-}

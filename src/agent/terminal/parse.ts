@@ -108,6 +108,7 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'info':
     case 'releases':
     case 'config:export':
+    case 'certs:add':
     case 'password:off':
     case 'jobs:on':
     case 'jobs:off':
@@ -145,6 +146,8 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'domains:add':
     case 'domains:remove':
       return { domain: cleanDomain(needed('a domain')) };
+    case 'certs:remove':
+      return { domain: atMost(1).map(cleanDomain)[0] };
     case 'pg:dump':
     case 'pg:psql':
       return { name: atMost(1)[0] };

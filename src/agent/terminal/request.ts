@@ -1,7 +1,7 @@
 /** All that a key which may operate apps can ask of the agent. None of these names is passed on to the requests of the extension. */
 import * as v from 'valibot';
 import { furtherNameProblem } from '../../core/model/data/databaseNames';
-import { Command, Domain, STREAMS } from '../../protocol';
+import { AppDomain, Command, STREAMS } from '../../protocol';
 import { OpenPaths } from '../../protocol/apps/modes';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';
@@ -34,8 +34,11 @@ export const TerminalRequest = v.variant('command', [
   v.object({ command: v.literal('config:set'), ...ofRelease }),
   v.object({ command: v.literal('config:unset'), ...ofRelease, names: v.array(validatedText(configKeyProblem)) }),
   v.object({ command: v.literal('config:export'), ...ofApp }),
-  v.object({ command: v.literal('domains:add'), ...ofApp, domain: Domain }),
-  v.object({ command: v.literal('domains:remove'), ...ofApp, domain: Domain }),
+  v.object({ command: v.literal('domains:add'), ...ofApp, domain: AppDomain }),
+  v.object({ command: v.literal('domains:remove'), ...ofApp, domain: AppDomain }),
+  /** The certificate, its chain and its key follow the request. */
+  v.object({ command: v.literal('certs:add'), ...ofApp }),
+  v.object({ command: v.literal('certs:remove'), ...ofApp, domain: v.optional(AppDomain) }),
   v.object({ command: v.literal('password:on'), ...ofApp, open: OpenPaths }),
   v.object({ command: v.literal('password:off'), ...ofApp }),
   v.object({ command: v.literal('jobs:on'), ...ofApp }),

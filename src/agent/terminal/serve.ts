@@ -1,8 +1,6 @@
-/** Decides whether a key may run a command, and for how long. */
-import { joinNames } from '../../core/model/format';
+/** Runs the commands that `admit.ts` allows, for as long as it allows them. */
 import type { App } from '../../protocol';
 import type { Agent } from '../apps/agent';
-import type { GitRecord } from '../cluster/gitRecord';
 import type { State } from '../cluster/state';
 import { requireFloor } from '../cluster/versions';
 import { AgentError } from '../errors';
@@ -12,12 +10,13 @@ import { TERMINAL_LIMITS } from '../git/sshd';
 import { TerminalAdvice } from '../git/terminalAdvice';
 import type { Stream } from '../stream';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
-import { addAppDomain, removeAppDomain, restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
+import { admit, findApp, findOperatorKey, seenBy } from './admit';
+import { restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
+import { addAppCertificate, addAppDomain, removeAppCertificate, removeAppDomain } from './domains';
 import { dumpAppDatabase } from './dump';
 import { exportValues } from './exportValues';
 import { printLogs } from './logs';
 import { changeModes } from './modes';
-import { suggest } from './parse';
 import type { Operation } from './operation';
 import { openConsole, openPsql } from './prompts';
 import type { TerminalRequest, TerminalResult } from './request';
@@ -30,36 +29,12 @@ const READING: readonly TerminalRequest['command'][] = ['info', 'releases', 'log
 /** These may stay open for long, and so may `logs --follow`. */
 const LONG: readonly TerminalRequest['command'][] = ['run', 'console', 'pg:psql', 'pg:dump', 'pg:restore'];
 
-/** @throws AgentError */
-function findOperatorKey(git: GitRecord | undefined, fingerprint: string): GitRecord['keys'][number] {
-  const key = git?.keys.find((each) => each.fingerprint === fingerprint);
-  if (key?.mayOperate === true) return key;
-  throw new AgentError(
-    'invalidInput',
-    key === undefined
-      ? 'Your key was removed from the cluster. Run Add Git Key in VS Code to add it again.'
-      : `This key can only push, and may not operate apps. To allow that, right-click it under the cluster's Security row in VS Code, and choose Change Git Key Permission.`,
-  );
-}
-
-function findApp<T extends { readonly name: string }>(apps: readonly T[], given: string | undefined): T {
-  const names = apps.map(({ name }) => name);
-  const found = apps.find(({ name }) => name === given || (given === undefined && apps.length === 1));
-  if (found !== undefined) return found;
-  if (apps.length === 0)
-    throw new AgentError('notFound', 'The cluster has no apps. Run Deploy This Folder in VS Code.');
-  throw new AgentError(
-    'notFound',
-    given === undefined
-      ? `The cluster has several apps, so put -a APP right after the command's name. Its apps: ${joinNames(names)}.`
-      : `There is no app named ${given}.${suggest(given, names)} Run "deis apps" to list them all.`,
-  );
-}
+type AppRequest = Exclude<TerminalRequest, { command: 'apps' }>;
 
 function operate(
   operation: Operation,
   live: App,
-  request: Exclude<TerminalRequest, { command: 'apps' }>,
+  request: AppRequest,
 ): Promise<TerminalResult> {
   switch (request.command) {
     case 'info':
@@ -84,6 +59,10 @@ function operate(
       return addAppDomain(operation, request);
     case 'domains:remove':
       return removeAppDomain(operation, request);
+    case 'certs:add':
+      return addAppCertificate(operation);
+    case 'certs:remove':
+      return removeAppCertificate(operation, request);
     case 'password:on':
     case 'password:off':
     case 'jobs:on':
@@ -105,14 +84,14 @@ function operate(
 }
 
 /** A connection outlives its key. Rejects when the key has lost its right, or when the time is up. */
-async function watchSession({ view }: Agent, checked: State, fingerprint: string, signal: AbortSignal): Promise<never> {
+async function watchSession({ view }: Agent, checked: State, request: AppRequest, signal: AbortSignal): Promise<never> {
   const end = now() + TERMINAL_LIMITS.minutes * MINUTE;
   while (now() < end) {
     signal.throwIfAborted();
     await sleep(SECOND / 2);
     const { git } = view.known.state;
     // What this node knows may be older than the records that were just read.
-    if ((git?.revision ?? 0) > (checked.git?.revision ?? 0)) findOperatorKey(git, fingerprint);
+    if ((git?.revision ?? 0) > (checked.git?.revision ?? 0)) admit({ ...checked, git }, request);
   }
   throw new AgentError(
     'interrupted',
@@ -121,15 +100,15 @@ async function watchSession({ view }: Agent, checked: State, fingerprint: string
 }
 
 /** It does not wait for work that can't be cancelled, such as a release command. */
-async function untilEnded(operation: Operation, work: (stream: Stream) => Promise<TerminalResult>) {
-  const { agent, stream, state, fingerprint } = operation;
+async function untilEnded(operation: Operation, whole: State, live: App, request: AppRequest) {
+  const { agent, stream, app } = operation;
   const ended = new AbortController();
   const end = (): void => ended.abort();
   stream.signal.throwIfAborted();
   stream.signal.addEventListener('abort', end);
   try {
     const { signal } = ended;
-    return await Promise.race([watchSession(agent, state, fingerprint, signal), work({ ...stream, signal })]);
+    return await Promise.race([watchSession(agent, whole, { ...request, app: app.name }, signal), operate({ ...operation, stream: { ...stream, signal } }, live, request)]);
   } finally {
     stream.signal.removeEventListener('abort', end);
     end();
@@ -143,11 +122,12 @@ export function createTerminal(
 ): (stream: Stream, request: TerminalRequest) => Promise<TerminalResult> {
   let longCommands = 0;
   return async (client, request) => {
-    const state = await readCurrentState(agent, client);
-    const key = findOperatorKey(state.git, request.fingerprint);
+    const whole = await readCurrentState(agent, client);
+    const key = findOperatorKey(whole, request.fingerprint);
+    const state = seenBy(key, whole);
     const apps = describeApps(agent, state);
     if (request.command === 'apps') return listApps(state, apps, request);
-    const app = findApp(state.apps, request.app);
+    const app = admit(whole, request);
     const live = findApp(apps, app.name);
     const isLong = LONG.includes(request.command) || (request.command === 'logs' && request.follow);
     // One session stays free, so that these can't keep out a rollback.
@@ -162,7 +142,7 @@ export function createTerminal(
     longCommands += Number(isLong);
     try {
       if (!READING.includes(request.command)) requireFloor(agent, request.command);
-      return await untilEnded(operation, (limited) => operate({ ...operation, stream: limited }, live, request));
+      return await untilEnded(operation, whole, live, request);
     } catch (error) {
       throw advice.addToError(withAdvice(error, state, app));
     } finally {

@@ -20,7 +20,7 @@ const SILENCE_MS = 5 * MINUTE;
 /** No process has this id, so a tail that waits for it looks at its output only once. */
 const NO_PROCESS = 2 ** 31 - 1;
 
-const READING_INPUT = ['run', 'config:set', 'pg:restore'];
+const READING_INPUT = ['run', 'config:set', 'certs:add', 'pg:restore'];
 
 export interface Terminal {
   /** Present if ssh has asked for a terminal. */

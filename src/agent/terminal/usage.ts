@@ -38,7 +38,7 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   apps: { example: '[--json]', summary: 'Lists the apps.', flags: ['--json'] },
   info: {
     example: '-a APP [--json]',
-    summary: 'Shows the address, processes, release, warnings, jobs, backups and names of values.',
+    summary: 'Shows the addresses, certificates, processes, release, warnings, jobs, backups and names of values.',
     flags: ['--app', '--json'],
   },
   logs: {
@@ -77,8 +77,20 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     flags: ['--app'],
     note: 'References stay references. What the cluster sets itself, such as DATABASE_URL, is left out.',
   },
-  'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'] },
+  'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'], note: "A wildcard such as '*.shop.example' stands for one level of subdomains." },
   'domains:remove': { example: '-a APP www.example.com', summary: 'Removes a domain.', flags: ['--app'] },
+  'certs:add': {
+    example: '-a APP < bundle.pem',
+    summary: "Installs your own certificate for the app's domains that it covers.",
+    flags: ['--app'],
+    note: "The file has the certificate, its chain and its key. The cluster can't renew it, and sends an alert 30 days before it expires.",
+  },
+  'certs:remove': {
+    example: '-a APP [DOMAIN]',
+    summary: 'Removes your own certificates, or that of one domain.',
+    flags: ['--app'],
+    note: 'The domains return to automatic certificates. A wildcard gets none.',
+  },
   'password:on': {
     example: '-a APP [--open /webhooks]',
     summary: 'Puts a password before every app of the site, and prints it.',
@@ -149,7 +161,7 @@ export const listCommands = (): string[] => [
   ...asTable(Object.entries(USAGES).map(([name, { example, summary }]) => [`deis ${name} ${example}`, summary])),
   '',
   '"deis" stands for this ssh command. -a can be left out if the cluster has only one app.',
-  'All commands but help need a key that may operate apps. Several of them hide nothing, so such a key can reach every value and all data.',
+  'All commands but help need a key that may operate apps. Several of them hide nothing, so such a key can reach every value and all data of its apps.',
 ];
 
 export function explainCommand(name: keyof typeof USAGES): string[] {

@@ -20,6 +20,7 @@ import { warnOfTrouble } from '../database/server/appTroubles';
 import { addressesOf } from '../git/addresses';
 import { TerminalAdvice } from '../git/terminalAdvice';
 import { showBackups, showJobs, timeOf } from './backupsAndJobs';
+import { showDomains } from './domains';
 import { describeModes } from './modes';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
@@ -48,9 +49,13 @@ function listWarnings(app: App, hide = (text: string): string => text): string[]
     ...(isFailing === true ? ['All processes of a type fail their health check or keep ending.'] : []),
     ...(requestFailures === undefined ? [] : [`${describeFailedRequests(requestFailures)}.`]),
     ...incidents.map(({ type, number, kind, detail }) => `${type}.${number}: ${describeIncident(kind)}. ${detail}`),
+    ...showDomains(app).warnings,
     ...withoutDismissed(warnings).map(({ text }) => hide(text)),
   ];
 }
+
+const describeSettings = (app: App | undefined): string =>
+  (app === undefined ? [] : [...nameModes(app.modes), ...showDomains(app).notes]).join(', ') || 'none';
 
 export function listApps(state: State, live: readonly App[], { json }: RequestOf<'apps'>): TerminalResult {
   const apps = live.map((app) => ({
@@ -60,6 +65,7 @@ export function listApps(state: State, live: readonly App[], { json }: RequestOf
     addresses: addressesOf(state, app.name),
     warnings: listWarnings(app).length,
     modes: modesForPrograms(app.modes),
+    ...showDomains(app).json,
   }));
   if (json) return asJson(apps);
   const rows = apps.map(({ name, release, scale, addresses, warnings }, index) => [
@@ -68,7 +74,7 @@ export function listApps(state: State, live: readonly App[], { json }: RequestOf
     describeScale(scale),
     `${warnings}`,
     addresses[0] ?? 'none',
-    nameModes(live[index]?.modes).join(', ') || 'none',
+    describeSettings(live[index]),
   ]);
   return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS', 'MODES'], ...rows]) };
 }
@@ -84,11 +90,13 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
   // The entry of a release that an older agent has made lacks this.
   const file = summarizeFile(data.build?.record, data.config);
   const jobs = showJobs(app);
+  const domains = showDomains(app);
   const backups = showBackups(state, record);
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),
     internalAddress: internalAddress(app.name),
+    ...domains.json,
     release: release === undefined ? null : releaseOf(release),
     changeInProgress: app.busyWith ?? null,
     modes: modesForPrograms(app.modes),
@@ -117,12 +125,14 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     lines: [
       `App: ${app.name}`,
       `Address: ${info.addresses.join(' ') || `none. Other apps reach it at ${info.internalAddress}`}`,
+      ...domains.lines,
       `Release: ${release === undefined ? 'none' : `v${release.version}, ${release.summary}, ${timeOf(release.createdAt)}${by}`}`,
       ...(app.busyWith === undefined ? [] : [`Change in progress: ${app.busyWith}`]),
       `Processes: ${describeScale(app.scale)}`,
       ...asTable(processes).map((line) => `  ${line}`),
       ...describeModes(app),
       ...section('Warnings', info.warnings),
+      ...section('Certificates', domains.certificates),
       ...section('Scheduled jobs', jobs.lines),
       ...section('Last backups', backups.lines),
       `Names of values: ${joinNames(info.valueNames, Infinity) || 'none'}`,

@@ -244,7 +244,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     },
 
     removeDomain: (id, app, domain, context) =>
-      change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, domain)),
+      change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, cleanDomain(domain))),
 
     async rollBack(id, app, version, context, options) {
       await guard(id, app, context);

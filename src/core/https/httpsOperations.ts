@@ -1,10 +1,12 @@
+import { createAsk } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/cluster/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/apps/appRules';
 import { invalidInput } from '../model/errors';
-import { findPlainValues, secureHostsOf } from '../model/apps/https';
+import { bundleSizeProblem, findPlainValues, secureHostsOf } from '../model/apps/https';
 import { hasLocalHttps } from '../model/cluster/names';
+import type { OperationContext } from '../model/cluster/requests';
 import { HTTPS_PORT } from '../model/network';
 import { isPublic, hasHostFirewall } from '../model/machines/providers';
 import type { Authority, Https } from '../ports/apps';
@@ -25,6 +27,11 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       const own = hasLocalHttps(cluster.domain) ? ' It makes its own, for https://APP.localhost:PORT.' : '';
       refuse(`${cluster.name} can't be reached from the Internet, so it can't get certificates.${own}`);
     }
+    await ensurePortIsOpen(id, signal);
+  }
+
+  async function ensurePortIsOpen(id: string, signal: AbortSignal): Promise<void> {
+    const cluster = parts.snapshotOf(id);
     const isClosed = (): boolean => parts.snapshotOf(id).exposure?.publicPorts?.includes(HTTPS_PORT) === false;
     if (isClosed()) await parts.deps.observer.refresh(id);
     if (isClosed())
@@ -44,6 +51,8 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       .beside(id, signal, async (until) => await work(httpsOf(id), await parts.runner.open(id, until)))
       .finally(() => onChange(id));
 
+  const ask = createAsk(parts);
+
   return {
     findProblem: (id: string, authority: Authority) => httpsOf(id).findProblem(authority),
     isOnInternet: (id: string, directory: string) => URL.canParse(directory) && httpsOf(id).isOnInternet(directory),
@@ -61,6 +70,15 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       const { apps } = run.platform;
       return findPlainValues(await apps.readConfig(run, app), secureHostsOf(await apps.list(run)));
     },
+    /** `pem` has the owner's certificate, its chain and its key. */
+    async addCertificate(id: string, app: string, pem: string, context: OperationContext) {
+      refuse(bundleSizeProblem(pem));
+      await ensurePortIsOpen(id, context.signal);
+      return await ask(id, 'https', 'addCertificate', { app, pem }, context).finally(() => onChange(id));
+    },
+    /** Without `domain`, it removes all that the owner has added to the app. */
+    removeCertificate: (id: string, app: string, domain: string | undefined, context: OperationContext) =>
+      ask(id, 'https', 'removeCertificate', { app, domain }, context).finally(() => onChange(id)),
     disable: (id: string, signal: AbortSignal) => change(id, signal, (https, run) => https.disable(run)),
   };
 }

@@ -1,4 +1,6 @@
 import type { AppPath } from '../../core/model/apps/appPaths';
+import { withoutWildcards } from '../../core/model/apps/wildcards';
+import type { AppDetails } from '../../core/model/cluster/apps';
 import { cleanDomain } from '../../core/model/apps/appRules';
 import {
   DEFAULT_SETTINGS,
@@ -8,9 +10,12 @@ import {
   type SettingName,
 } from '../../core/model/apps/appSettings';
 import { invalidInput } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
 import { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import { openWarning } from '../checks/showWarning';
+import { applyCertificateArgument, askForOwnCertificate, ownCertificateItem } from '../https/ownCertificate';
+import { addDomain } from '../router/domains';
 import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -22,7 +27,7 @@ import { followDomain } from '../calls/newAddresses';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
 export const appSettings = appCommand(
-  { verb: 'change the settings of', allow: [...Object.keys(DEFAULT_SETTINGS), 'stickyOnCookie'] },
+  { verb: 'change the settings of', allow: [...Object.keys(DEFAULT_SETTINGS), 'stickyOnCookie', 'certificate'] },
   async (found, call, services) => {
     const followPrimary = async ({ primaryDomain: domain }: Partial<AppSettings>) =>
       typeof domain === 'string'
@@ -30,11 +35,12 @@ export const appSettings = appCommand(
         : undefined;
     if (call.by === 'program') {
       const changes = readChanges(call.args);
+      const ofCertificate = await applyCertificateArgument(found, call.args);
       const erased = Object.keys(changes).length > 0 ? await change(call, found, changes) : undefined;
       const settings = { ...(await read(found)).settings };
       // A program may pass the result back, and can't set this.
       delete settings.prefersHttps;
-      const warnings = [erased?.warning, await followPrimary(changes)].filter((text) => text !== undefined);
+      const warnings = [ofCertificate, erased?.warning, await followPrimary(changes)].filter((text) => text !== undefined);
       return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
     }
     const warning = call.target?.app?.warning;
@@ -46,9 +52,11 @@ export const appSettings = appCommand(
     const current = await read(found);
     const title = `Settings of ${app} on ${cluster.name}`;
     const chooseSetting = async () =>
-      await choose(describeAppSettings(current.settings, await current.readPublicPaths()), { title });
+      await choose([...describeAppSettings(current.settings, await current.readPublicPaths()), domainsItem(current.domains), ownCertificateItem(current.certificates)], { title });
     const name = call.target?.app?.setting ?? (await chooseSetting())?.name;
     if (name === undefined) return undefined;
+    if (name === 'domains') return await addDomain(services, { ...call, target: appTarget(cluster, { name: app }) });
+    if (name === 'certificate') return await askForOwnCertificate(found, current.certificates);
     const changes = await askForChange(name, current);
     if (changes === undefined) return undefined;
     await change(call, found, changes);
@@ -68,17 +76,25 @@ const change = (call: Call, { core, cluster, app }: FoundApp, changes: Partial<A
     core.apps.setSettings(cluster.id, app, changes, context),
   );
 
-async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp> {
-  const { settings, domains, configNames } = await withProgress(`Reading ${app}`, ({ signal }) =>
+const domainsItem = (domains: readonly string[]) =>
+  ({
+    name: 'domains',
+    label: 'Domains',
+    description: joinNames(domains, 3) || 'none of its own',
+    detail: 'Adds a domain, or a wildcard such as *.shop.example.',
+  }) as const;
+
+async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>>> {
+  const { settings, domains, certificates = [], configNames } = await withProgress(`Reading ${app}`, ({ signal }) =>
     core.apps.readDetails(cluster.id, app, signal),
   );
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
-  const hosts = [...domains, ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];
+  const hosts = [...withoutWildcards(domains), ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];
   const listApps = () => withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
   const listOtherApps = async () => (await listApps()).map(({ id }) => id).filter((id) => id !== app);
   const readPublicPaths = async () => (await listApps()).find(({ id }) => id === app)?.publicPaths ?? [];
-  return { app, settings, hosts, configNames, listOtherApps, readPublicPaths };
+  return { app, settings, domains, certificates, hosts, configNames, listOtherApps, readPublicPaths };
 }
 
 function readPaths(list: unknown): AppPath[] {

@@ -1,5 +1,6 @@
 /** What an app's row says about HTTPS. */
 import type { App } from '../../core/model/cluster/apps';
+import { isWildcard } from '../../core/model/apps/wildcards';
 import { joinNames } from '../../core/model/format';
 import { isPublic } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
@@ -15,7 +16,13 @@ const withoutCertificate = (cluster: ClusterSnapshot, { certificates = [], struc
 export function describeHttps(cluster: ClusterSnapshot, app: App): string[] {
   const plain = withoutCertificate(cluster, app).map(({ domain }) => domain);
   const where = plain.length === app.certificates?.length ? '' : ` at ${joinNames(plain)}`;
-  return [...(app.plainValues ? ['values need https://'] : []), ...(plain.length === 0 ? [] : [`no HTTPS${where}`])];
+  const own = app.certificates?.filter(({ isOwn, expiresAt }) => isOwn === true && expiresAt !== undefined) ?? [];
+  return [
+    ...(app.plainValues ? ['values need https://'] : []),
+    ...(plain.length === 0 ? [] : [`no HTTPS${where}`]),
+    ...(app.certificates?.map(({ domain }) => domain).filter((one) => isWildcard(one) && !plain.includes(one)) ?? []),
+    ...(own.length === 0 ? [] : [`own certificate${own.some(({ problem }) => problem) ? ' expires soon' : ''}`]),
+  ];
 }
 
 /** For the tooltip. Undefined if every name has a certificate. */

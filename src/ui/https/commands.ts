@@ -123,7 +123,7 @@ export const disableHttps = clusterCommand(
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
     const detail =
-      'All its apps will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
+      'All domains without a certificate of your own will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
     if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
     await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
     tell(call, `HTTPS is off on ${name}.`);

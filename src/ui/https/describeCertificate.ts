@@ -1,4 +1,5 @@
-import { SHARED_QUOTA, type Certificate } from '../../core/model/apps/https';
+import { dayOf, SHARED_QUOTA, WILDCARD_NEEDS_OWN, type Certificate } from '../../core/model/apps/https';
+import { isWildcard } from '../../core/model/apps/wildcards';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPublic } from '../../core/model/machines/providers';
 import { age } from '../words';
@@ -16,6 +17,8 @@ export function describeCertificate(
   now = Date.now(),
 ): Words {
   const { state, expiresAt, hasSharedQuota } = certificate;
+  if (certificate.isOwn === true) return describeOwn(certificate);
+  if (isWildcard(certificate.domain)) return { short: 'no certificate: add your own', long: WILDCARD_NEEDS_OWN };
   const { short, long } = describeState(cluster, certificate, now);
   if (expiresAt === undefined) {
     const isTried = hasSharedQuota && (state !== 'off' || isPublic(cluster));
@@ -27,6 +30,11 @@ export function describeCertificate(
     ? { short: `HTTPS · expires ${day}`, long: `${valid} ${long}` }
     : { short: `not renewed: ${short} · expires ${day}`, long: `${valid} It could not be renewed. ${long}` };
 }
+
+const describeOwn = ({ expiresAt, problem }: Certificate): Words => ({
+  short: `your certificate ${expiresAt === undefined ? 'has expired' : `· expires ${dayOf(expiresAt)}`}`,
+  long: `${problem === undefined ? '' : `${problem} `}The cluster can't renew a certificate of your own. Replace or remove it in App Settings.`,
+});
 
 function describeState(
   cluster: Pick<ClusterSnapshot, 'provider'>,

@@ -1,6 +1,9 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/apps/appRules';
-import { SHARED_QUOTA } from '../../core/model/apps/https';
+import { SHARED_QUOTA, WILDCARD_NEEDS_OWN } from '../../core/model/apps/https';
+import { warnOfRedirect } from '../../core/model/apps/primaryDomain';
+import { isWildcard } from '../../core/model/apps/wildcards';
+import type { AppDetails } from '../../core/model/cluster/apps';
 import { appCommand } from '../calls/frames';
 import { canUse } from '../needs';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
@@ -15,21 +18,27 @@ export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain']
   const { core, cluster, app } = found;
   const domain =
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
-  if (domain === undefined) return;
+  if (domain === undefined) return undefined;
   await withProgress(`Adding ${domain} to ${app} on ${cluster.name}`, (context) =>
     core.apps.addDomain(cluster.id, app, domain, context),
   );
-  const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
-  if (call.by === 'user' && canUse(cluster, 'https')) void offerHttps(found, cleanDomain(domain), message);
-  else tell(call, message);
-  offerNewAddresses(services, call, cluster, { app, domain: cleanDomain(domain) });
+  const added = cleanDomain(domain);
+  const details = canUse(cluster, 'appSettings')
+    ? await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined)
+    : undefined;
+  const warning = warnOfRedirect(added, details?.settings);
+  if (call.by === 'program') return warning === undefined ? undefined : { warning };
+  const message = warning ?? `${app} answers requests for ${added} as soon as its DNS record points to the routers.`;
+  void offerHttps(found, details, added, message);
+  offerNewAddresses(services, call, cluster, { app, domain: added });
+  return undefined;
 });
 
-async function offerHttps({ core, cluster, app }: FoundApp, domain: string, message: string): Promise<void> {
-  const details = await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined);
-  const { state = 'impossible', hasSharedQuota } = details?.certificates?.find((one) => one.domain === domain) ?? {};
-  const isOn = state !== 'off' && state !== 'impossible';
+async function offerHttps({ cluster }: FoundApp, details: AppDetails | undefined, domain: string, message: string): Promise<void> {
+  const { state = 'impossible', hasSharedQuota, isOwn } = details?.certificates?.find((one) => one.domain === domain) ?? {};
+  const isOn = state !== 'off' && state !== 'impossible' && isOwn !== true;
   const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
+  if (isWildcard(domain) && isOwn !== true) notes.push(WILDCARD_NEEDS_OWN);
   const buttons = state === 'off' ? ['Enable HTTPS…'] : [];
   if ((await showInfo([message, ...notes].join(' '), ...buttons)) !== undefined)
     await vscode.commands.executeCommand('deis.https.enable', new Target(cluster.id));

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { describePublicPaths } from '../../core/model/apps/appPaths';
 import type { App, AppDetails } from '../../core/model/cluster/apps';
 import type { Certificate } from '../../core/model/apps/https';
+import { redirectTargetOf, withPrimaryFirst } from '../../core/model/apps/primaryDomain';
 import { internalAddress } from '../../core/model/cluster/names';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPublic } from '../../core/model/machines/providers';
@@ -19,10 +20,11 @@ export function domainsRow(
   { id: app, publicPaths }: Pick<App, 'id' | 'publicPaths'>,
   details: AppDetails | undefined,
 ): Row {
-  const { domains: own = [], certificates = [] } = details ?? {};
+  const { domains: own = [], certificates = [], settings } = details ?? {};
   const possible = certificates.filter((certificate) => httpsSuffix(cluster, certificate) !== '');
-  const domains = [...new Set([...possible.map(({ domain }) => domain).filter((one) => !own.includes(one)), ...own])];
-  const isPrivate = details?.settings?.isPrivate === true;
+  const others = possible.map(({ domain }) => domain).filter((one) => !own.includes(one));
+  const domains = withPrimaryFirst([...others, ...own], settings);
+  const isPrivate = settings?.isPrivate === true;
   const troubled = certificates.filter(hasProblem).length;
   const off = describeOff(app, publicPaths);
   const number = isPrivate ? off.short : domains.length === 0 ? 'none of its own' : String(domains.length);
@@ -30,7 +32,7 @@ export function domainsRow(
   const rowOf = (domain: string): Row =>
     domainRow(
       cluster,
-      { app, domain, isOwn: own.includes(domain) },
+      { app, domain, isOwn: own.includes(domain), settings },
       certificates.find((one) => one.domain === domain),
     );
   return new Row({
@@ -72,20 +74,29 @@ function httpsSuffix(cluster: ClusterSnapshot, certificate: Certificate | undefi
   return hasFailed(certificate) ? '.httpsFailed' : '.httpsOn';
 }
 
+interface Place {
+  readonly app: string;
+  readonly domain: string;
+  readonly isOwn: boolean;
+  readonly settings: AppDetails['settings'];
+}
+
 function domainRow(
   cluster: ClusterSnapshot,
-  { app, domain, isOwn }: { readonly app: string; readonly domain: string; readonly isOwn: boolean },
+  { app, domain, isOwn, settings }: Place,
   certificate: Certificate | undefined,
 ): Row {
   const words = certificate && describeCertificate(cluster, certificate);
+  const target = redirectTargetOf(domain, settings);
+  const role = target === undefined ? (domain === settings?.primaryDomain ? 'primary' : []) : 'redirects';
   const icon = new vscode.ThemeIcon(certificate?.expiresAt === undefined ? 'link' : 'lock');
   return new Row({
     id: `${cluster.id}/app/${app}/domain/${domain}`,
     label: domain,
-    description: words?.short,
+    description: [role, words?.short ?? []].flat().join(' · ') || undefined,
     icon: certificate !== undefined && hasProblem(certificate) ? PROBLEM_ICON : icon,
     context: `${isOwn ? 'appDomain' : 'appAddress'}${httpsSuffix(cluster, certificate)}`,
     target: appTarget(cluster, { name: app, ...(isOwn && { domain }) }),
-    tooltip: tooltip(domain, [], `The routers send its requests to ${app}.`, words?.long),
+    tooltip: tooltip(domain, [], `The routers ${target === undefined ? `send its requests to ${app}` : `redirect it to ${target}`}.`, words?.long),
   });
 }

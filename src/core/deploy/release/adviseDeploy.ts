@@ -15,6 +15,7 @@ import { isGoodAnswer } from './deployNotes';
 import { describeDiagnosis, diagnose } from '../diagnosis/diagnose';
 import { CAUSE_LINES } from '../diagnosis/lastLines';
 import type { Advice, AppFacts, Diagnosis } from '../diagnosis/rule';
+import { withoutWildcards } from '../../model/apps/wildcards';
 
 export interface FailedDeploy {
   readonly run: PlatformRun;
@@ -54,7 +55,7 @@ async function readAppFacts(deploy: FailedDeploy, hasNoPort: boolean): Promise<A
   return {
     name: app,
     configNames,
-    hosts: settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`],
+    hosts: settings?.isPrivate === true ? [internalHost(app)] : [...withoutWildcards(domains), `${app}.${cluster.domain ?? ''}`],
     hasDatabase: cluster.database?.databases.some(isAttached) === true,
     hasRedis: cluster.redis?.some(isAttached) === true,
     commands,

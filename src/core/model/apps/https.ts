@@ -20,11 +20,10 @@ export interface Certificate {
 export const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);
 
 export const MAX_BUNDLE_BYTES = 32_000;
+export const BUNDLE_TOO_LARGE = `A certificate with its chain and key may have at most ${MAX_BUNDLE_BYTES} bytes. Leave out all else.`;
 
 export const bundleSizeProblem = ({ length }: { readonly length: number }): string | undefined =>
-  length > MAX_BUNDLE_BYTES
-    ? `A certificate with its chain and key may have at most ${MAX_BUNDLE_BYTES} bytes. Leave out all else.`
-    : undefined;
+  length > MAX_BUNDLE_BYTES ? BUNDLE_TOO_LARGE : undefined;
 
 export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 
@@ -74,3 +73,5 @@ export const FORWARDED_BY_FRONT = 'by=_deis-front;proto=https';
 
 export const BROWSER_WILL_ASK =
   'The cluster makes its own certificate, so the browser warns that the connection is not private. Choose Advanced, and continue to the site.';
+
+export const WILDCARD_NEEDS_OWN = 'For HTTPS, a wildcard needs a certificate of your own. Add one in App Settings.';

@@ -1,5 +1,7 @@
 /** How the hosts and addresses in values follow an app's domains, and HTTPS. */
 import { fieldsOfKind, type FileRecord } from '../../../model/apps/appFile';
+import { redirectTargetOf } from '../../../model/apps/primaryDomain';
+import { isWildcard, withoutWildcards } from '../../../model/apps/wildcards';
 import { plannedApp, type KeptPlan } from '../../../model/deploys/keptPlan';
 import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN, localHost } from '../../../model/cluster/names';
 import type { OpenCluster } from '../../addresses/openCluster';
@@ -67,13 +69,16 @@ export function withNewAddress(name: string, value: string, change: AddressChang
   });
 }
 
+const NO_CHANGE: AddressChange = { defaultHosts: [], newDomain: undefined, secureHosts: [] };
+
 /** Without an event, HTTPS was turned on. */
 async function readChange(
   { id, apps, domain: known, context }: OpenCluster,
   app: string,
   event: DomainEvent | undefined,
 ): Promise<AddressChange> {
-  const { certificates = [], domains, settings } = await apps.readDetails(id, app, context.signal);
+  const { certificates = [], domains: all, settings } = await apps.readDetails(id, app, context.signal);
+  const domains = withoutWildcards(all);
   const secureHosts = certificates.flatMap(({ domain, state }) =>
     ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
   );
@@ -84,8 +89,10 @@ async function readChange(
       // HTTP keeps working on this computer, so only Enable HTTPS moves values there.
       if (hasLocalHttps(known)) secureHosts.push(...defaultHosts);
       return { defaultHosts, newDomain: undefined, secureHosts };
-    case 'added':
-      return { defaultHosts, newDomain: event.domain, secureHosts };
+    case 'added': {
+      const isServed = !isWildcard(event.domain) && redirectTargetOf(event.domain, settings) === undefined;
+      return isServed ? { defaultHosts, newDomain: event.domain, secureHosts } : NO_CHANGE;
+    }
     case 'primary':
       return { defaultHosts: [...defaultHosts, ...domains], newDomain: event.domain, secureHosts };
     case 'removed': {

@@ -85,7 +85,9 @@ const Contents = v.object({
   trustedProxies: Networks,
   gitKeys: v.pipe(v.array(SavedKey), v.maxLength(LIMITS.gitKeys)),
   /** They are apart, because an older agent would restore them as keys for all apps. */
-  limitedGitKeys: v.optional(v.pipe(v.array(v.object({ ...SavedKey.entries, apps: AppsOfKey })), v.maxLength(LIMITS.gitKeys))),
+  limitedGitKeys: v.optional(
+    v.pipe(v.array(v.object({ ...SavedKey.entries, apps: AppsOfKey })), v.maxLength(LIMITS.gitKeys)),
+  ),
   alerts: v.optional(AlertSettings),
   https: v.optional(HttpsRecord),
   certificates: v.array(v.object({ record: CertificateRecord, pem: v.string() })),

@@ -38,5 +38,4 @@ export function requireReach(key: GitKey, app: string): void {
 }
 
 /** For releases and the app's log. */
-export const nameOfKey = ({ comment, fingerprint }: GitKey): string =>
-  `git key ${comment || fingerprint}`;
+export const nameOfKey = ({ comment, fingerprint }: GitKey): string => `git key ${comment || fingerprint}`;

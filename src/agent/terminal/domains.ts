@@ -95,7 +95,8 @@ const WITHOUT_PROBLEM: Partial<Record<Certificate['state'], string>> = {
 };
 
 function describeForInfo({ state, isOwn, expiresAt, problem }: Certificate): string {
-  const valid = expiresAt === undefined ? 'none' : `${isOwn === true ? 'your own' : 'automatic'}, until ${dayOf(expiresAt)}`;
+  const valid =
+    expiresAt === undefined ? 'none' : `${isOwn === true ? 'your own' : 'automatic'}, until ${dayOf(expiresAt)}`;
   const cause = problem ?? WITHOUT_PROBLEM[state];
   return cause === undefined ? valid : `${valid}. ${cause}`;
 }

@@ -31,11 +31,7 @@ const LONG: readonly TerminalRequest['command'][] = ['run', 'console', 'pg:psql'
 
 type AppRequest = Exclude<TerminalRequest, { command: 'apps' }>;
 
-function operate(
-  operation: Operation,
-  live: App,
-  request: AppRequest,
-): Promise<TerminalResult> {
+function operate(operation: Operation, live: App, request: AppRequest): Promise<TerminalResult> {
   switch (request.command) {
     case 'info':
       return showInfo(operation, live, request);
@@ -108,7 +104,10 @@ async function untilEnded(operation: Operation, whole: State, live: App, request
   stream.signal.addEventListener('abort', end);
   try {
     const { signal } = ended;
-    return await Promise.race([watchSession(agent, whole, { ...request, app: app.name }, signal), operate({ ...operation, stream: { ...stream, signal } }, live, request)]);
+    return await Promise.race([
+      watchSession(agent, whole, { ...request, app: app.name }, signal),
+      operate({ ...operation, stream: { ...stream, signal } }, live, request),
+    ]);
   } finally {
     stream.signal.removeEventListener('abort', end);
     end();

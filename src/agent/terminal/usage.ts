@@ -77,7 +77,12 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     flags: ['--app'],
     note: 'References stay references. What the cluster sets itself, such as DATABASE_URL, is left out.',
   },
-  'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'], note: "A wildcard such as '*.shop.example' stands for one level of subdomains." },
+  'domains:add': {
+    example: '-a APP www.example.com',
+    summary: 'Gives the app a domain.',
+    flags: ['--app'],
+    note: "A wildcard such as '*.shop.example' stands for one level of subdomains.",
+  },
   'domains:remove': { example: '-a APP www.example.com', summary: 'Removes a domain.', flags: ['--app'] },
   'certs:add': {
     example: '-a APP < bundle.pem',

@@ -40,7 +40,9 @@ export const appSettings = appCommand(
       const settings = { ...(await read(found)).settings };
       // A program may pass the result back, and can't set this.
       delete settings.prefersHttps;
-      const warnings = [ofCertificate, erased?.warning, await followPrimary(changes)].filter((text) => text !== undefined);
+      const warnings = [ofCertificate, erased?.warning, await followPrimary(changes)].filter(
+        (text) => text !== undefined,
+      );
       return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
     }
     const warning = call.target?.app?.warning;
@@ -52,7 +54,14 @@ export const appSettings = appCommand(
     const current = await read(found);
     const title = `Settings of ${app} on ${cluster.name}`;
     const chooseSetting = async () =>
-      await choose([...describeAppSettings(current.settings, await current.readPublicPaths()), domainsItem(current.domains), ownCertificateItem(current.certificates)], { title });
+      await choose(
+        [
+          ...describeAppSettings(current.settings, await current.readPublicPaths()),
+          domainsItem(current.domains),
+          ownCertificateItem(current.certificates),
+        ],
+        { title },
+      );
     const name = call.target?.app?.setting ?? (await chooseSetting())?.name;
     if (name === undefined) return undefined;
     if (name === 'domains') return await addDomain(services, { ...call, target: appTarget(cluster, { name: app }) });
@@ -84,10 +93,17 @@ const domainsItem = (domains: readonly string[]) =>
     detail: 'Adds a domain, or a wildcard such as *.shop.example.',
   }) as const;
 
-async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>>> {
-  const { settings, domains, certificates = [], configNames } = await withProgress(`Reading ${app}`, ({ signal }) =>
-    core.apps.readDetails(cluster.id, app, signal),
-  );
+async function read({
+  core,
+  cluster,
+  app,
+}: FoundApp): Promise<SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>>> {
+  const {
+    settings,
+    domains,
+    certificates = [],
+    configNames,
+  } = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.readDetails(cluster.id, app, signal));
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
   const hosts = [...withoutWildcards(domains), ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];

@@ -18,7 +18,18 @@ import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
 import { copyOfAlias, findRight, type Right } from './keyRight';
 import { offerCopies } from './offerCopies';
 
-const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'mayOperate', 'confirmed'];
+const ARGUMENTS = [
+  'cluster',
+  'app',
+  'folder',
+  'remote',
+  'replace',
+  'key',
+  'keyFile',
+  'mayOperate',
+  'apps',
+  'confirmed',
+];
 
 /** Prepares a repository and the cluster for `git push deis main`. */
 export const addGitRemote: Command = async (services, call) => {
@@ -35,10 +46,10 @@ export const addGitRemote: Command = async (services, call) => {
     ? readKeyArgument(core, call.args)
     : askForKey(core, core.git.keysOf(cluster.id) ?? []));
   if (key === undefined) return undefined;
-  const right = await findRight(core, cluster, call, key);
+  const right = await findRight(core, cluster, call, { ...key, app: plan.app });
   if (right === undefined) return undefined;
   const added = await withProgress(`Adding the remote ${plan.name}`, (context) =>
-    core.git.addRemote(cluster.id, plan, { ...key, mayOperate: right.mayOperate }, context),
+    core.git.addRemote(cluster.id, plan, { ...key, mayOperate: right.mayOperate, apps: right.apps }, context),
   );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
   void showNextStep(cluster, plan, { ...key, ...right }, added, right.note);

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { hasPlatform } from '../../core/model/cluster/apps';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { joinNames } from '../../core/model/format';
 import type { Operator } from '../../core/operator';
 import type { GitKey } from '../../core/ports/apps';
 import { Target } from '../target';
@@ -32,7 +33,13 @@ const keyRow = ({ id }: ClusterSnapshot, key: GitKey): Row =>
   new Row({
     id: `${id}/security/gitKeys/${key.fingerprint}`,
     label: keyName(key),
-    description: key.mayOperate === true ? `may operate apps · ${key.fingerprint}` : key.fingerprint,
+    description: [
+      key.apps ? `only ${joinNames(key.apps, 3)}` : [],
+      key.mayOperate === true ? 'may operate apps' : [],
+      key.fingerprint,
+    ]
+      .flat()
+      .join(' · '),
     icon: new vscode.ThemeIcon('key'),
     context: 'gitKey',
     target: Object.assign(new Target(id), { gitKey: key.fingerprint }),
@@ -40,6 +47,7 @@ const keyRow = ({ id }: ClusterSnapshot, key: GitKey): Row =>
       ['Comment', key.comment === '' ? undefined : key.comment],
       ['Type', key.line.split(' ')[0]],
       ['Fingerprint', key.fingerprint],
+      ['Apps', key.apps?.join(', ') ?? 'all'],
       ['May operate apps', key.mayOperate === true ? 'yes, from a terminal' : 'no, it can only push'],
       ['Added', `${age(Date.now() - key.addedAt)} ago`],
     ]),

@@ -9,7 +9,7 @@ import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { GIT_KEY_POWER, keyName } from '../words';
 import { askForKey, readKeyArgument } from './askForKey';
-import { copyOfAlias, findRight, type Right } from './keyRight';
+import { copyOfAlias, describeReach, findRight, type Right } from './keyRight';
 import { offerCopies } from './offerCopies';
 
 export const ADDING_A_KEY = "Adding a key that can replace any app and read that app's configuration";
@@ -26,7 +26,7 @@ export async function findGitCluster(
 
 export const addGitKey: Command = async (services, call) => {
   if (call.by === 'program')
-    call.args.allow('cluster', 'key', 'keyFile', 'mayOperate', 'confirmed').confirmed(ADDING_A_KEY);
+    call.args.allow('cluster', 'key', 'keyFile', 'mayOperate', 'apps', 'confirmed').confirmed(ADDING_A_KEY);
   const cluster = await findGitCluster(services, call, 'To which cluster do you want to add a git key?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
@@ -37,10 +37,11 @@ export const addGitKey: Command = async (services, call) => {
   const right = await findRight(core, cluster, call, key);
   if (right === undefined) return undefined;
   const added = await withProgress('Adding the key', ({ signal }) =>
-    core.git.addKey(cluster.id, { ...key, mayOperate: right.mayOperate }, signal),
+    core.git.addKey(cluster.id, { ...key, mayOperate: right.mayOperate, apps: right.apps }, signal),
   );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
-  void offerHostKey(`The key can push to ${cluster.name}. ${GIT_KEY_POWER}${right.note}`, added, right);
+  const power = right.apps ? '' : ` ${GIT_KEY_POWER}`;
+  void offerHostKey(`The key can push to ${describeReach(cluster, right)}.${power}${right.note}`, added, right);
   return undefined;
 };
 
@@ -70,8 +71,9 @@ async function findFingerprint(
 
 export const changeGitKeyRight: Command = async (services, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'fingerprint', 'mayOperate');
-    if (!call.args.has('mayOperate')) throw invalidInput('"mayOperate" must be true or false, but is missing.');
+    call.args.allow('cluster', 'fingerprint', 'mayOperate', 'apps');
+    if (!call.args.has('mayOperate') && !call.args.has('apps'))
+      throw invalidInput('Pass "mayOperate", "apps" or both.');
   }
   const cluster = await findGitCluster(services, call, 'On which cluster do you want to change a git key?');
   if (cluster === undefined) return undefined;
@@ -83,15 +85,15 @@ export const changeGitKeyRight: Command = async (services, call) => {
   if (right === undefined) return undefined;
   const { mayOperate = false, note } = right;
   const keys = await withProgress('Changing the key', ({ signal }) =>
-    git.setRight(cluster.id, fingerprint, mayOperate, signal),
+    git.setRight(cluster.id, fingerprint, right.mayOperate, signal, right.apps),
   );
   if (call.by === 'program') return { keys };
   if (!mayOperate) {
-    tell(call, `The key can only push to ${cluster.name}.`);
+    tell(call, `The key can only push to ${describeReach(cluster, right)}.`);
     return undefined;
   }
   const alias = await withProgress('Finding the address', ({ signal }) => git.readAlias(cluster.id, signal));
-  void offerCopies(`The key can push to ${cluster.name}.${note}`, copyOfAlias(alias));
+  void offerCopies(`The key can push to ${describeReach(cluster, right)}.${note}`, copyOfAlias(alias));
   return undefined;
 };
 

@@ -34,8 +34,17 @@ export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain']
   return undefined;
 });
 
-async function offerHttps({ cluster }: FoundApp, details: AppDetails | undefined, domain: string, message: string): Promise<void> {
-  const { state = 'impossible', hasSharedQuota, isOwn } = details?.certificates?.find((one) => one.domain === domain) ?? {};
+async function offerHttps(
+  { cluster }: FoundApp,
+  details: AppDetails | undefined,
+  domain: string,
+  message: string,
+): Promise<void> {
+  const {
+    state = 'impossible',
+    hasSharedQuota,
+    isOwn,
+  } = details?.certificates?.find((one) => one.domain === domain) ?? {};
   const isOn = state !== 'off' && state !== 'impossible' && isOwn !== true;
   const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
   if (isWildcard(domain) && isOwn !== true) notes.push(WILDCARD_NEEDS_OWN);

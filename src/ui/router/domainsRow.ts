@@ -97,6 +97,11 @@ function domainRow(
     icon: certificate !== undefined && hasProblem(certificate) ? PROBLEM_ICON : icon,
     context: `${isOwn ? 'appDomain' : 'appAddress'}${httpsSuffix(cluster, certificate)}`,
     target: appTarget(cluster, { name: app, ...(isOwn && { domain }) }),
-    tooltip: tooltip(domain, [], `The routers ${target === undefined ? `send its requests to ${app}` : `redirect it to ${target}`}.`, words?.long),
+    tooltip: tooltip(
+      domain,
+      [],
+      `The routers ${target === undefined ? `send its requests to ${app}` : `redirect it to ${target}`}.`,
+      words?.long,
+    ),
   });
 }

@@ -55,7 +55,10 @@ async function readAppFacts(deploy: FailedDeploy, hasNoPort: boolean): Promise<A
   return {
     name: app,
     configNames,
-    hosts: settings?.isPrivate === true ? [internalHost(app)] : [...withoutWildcards(domains), `${app}.${cluster.domain ?? ''}`],
+    hosts:
+      settings?.isPrivate === true
+        ? [internalHost(app)]
+        : [...withoutWildcards(domains), `${app}.${cluster.domain ?? ''}`],
     hasDatabase: cluster.database?.databases.some(isAttached) === true,
     hasRedis: cluster.redis?.some(isAttached) === true,
     commands,

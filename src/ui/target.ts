@@ -15,6 +15,7 @@ import { canUse } from './needs';
 import { withProgress } from './progress';
 import { describeState, lastSeen, NODE_STATES } from './words';
 import type { LogPeriod } from '../core/model/apps/traffic';
+import type { ModeName } from '../core/model/apps/modes';
 
 /** An app, or a part of it. */
 export interface AppTarget {
@@ -25,7 +26,7 @@ export interface AppTarget {
   readonly configName?: string;
   readonly job?: string;
   readonly period?: LogPeriod | undefined;
-  readonly setting?: SettingName;
+  readonly setting?: SettingName | ModeName;
   readonly warning?: AppWarning;
 }
 

@@ -12,6 +12,7 @@ import { AppName, validatedText, text, integer } from '../../protocol/schemas';
 import { FolderBucket } from '../../protocol/folders';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { InstalledRecord } from '../cluster/installedRecord';
+import { ModesRecord } from '../cluster/modesRecord';
 import { ReleaseData } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
@@ -44,6 +45,8 @@ const SavedApp = v.object({
   formerScale: v.optional(Scale),
   stopped: v.optional(v.array(v.string())),
   settings: Settings,
+  /** Present if one is on. */
+  modes: v.optional(ModesRecord),
   plan: v.optional(KeptPlanSchema),
   tableHashes: v.optional(TableHashes),
   domains: v.pipe(v.array(AppDomain), v.maxLength(LIMITS.domainsOfApp)),

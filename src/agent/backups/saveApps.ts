@@ -5,6 +5,7 @@
 import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import { isWildcard } from '../../core/model/apps/wildcards';
+import { nameModes } from '../../core/model/apps/modes';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
 import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/releases/pause';
@@ -64,6 +65,7 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
     formerScale: formerScaleWithoutPause(app),
     stopped: app.stopped,
     settings: app.settings ?? {},
+    ...(nameModes(app.modes).length > 0 && { modes: app.modes }),
     plan: app.plan,
     tableHashes: app.tableHashes,
     domains: domainsOfApp(state, name),
@@ -86,8 +88,8 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
   return { ...saved, image: build && (await describeImage(app.name, build.tag)) };
 }
 
-const needsFormat2 = ({ domains, certificates = [] }: SavedApp): boolean =>
-  domains.some(isWildcard) || certificates.length > 0;
+const needsFormat2 = ({ domains, certificates = [], modes }: SavedApp): boolean =>
+  domains.some(isWildcard) || certificates.length > 0 || modes !== undefined;
 
 /** It names each field, so that the provider's token and the cluster's own secrets stay out of the bucket. */
 export async function describeCluster(state: State): Promise<Contents> {

@@ -17,6 +17,8 @@ import { openWarning } from '../checks/showWarning';
 import { applyCertificateArgument, askForOwnCertificate, ownCertificateItem } from '../https/ownCertificate';
 import { addDomain } from '../router/domains';
 import { describeAppSettings } from './describeAppSettings';
+import { describeModes } from './describeModes';
+import { askAndChangeMode, changeModes, MODE_ARGUMENTS, readModeChanges, reportModes } from './modes';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Call } from '../target';
@@ -27,7 +29,10 @@ import { followDomain } from '../calls/newAddresses';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
 export const appSettings = appCommand(
-  { verb: 'change the settings of', allow: [...Object.keys(DEFAULT_SETTINGS), 'stickyOnCookie', 'certificate'] },
+  {
+    verb: 'change the settings of',
+    allow: [...Object.keys(DEFAULT_SETTINGS), ...MODE_ARGUMENTS, 'stickyOnCookie', 'certificate'],
+  },
   async (found, call, services) => {
     const followPrimary = async ({ primaryDomain: domain }: Partial<AppSettings>) =>
       typeof domain === 'string'
@@ -35,12 +40,15 @@ export const appSettings = appCommand(
         : undefined;
     if (call.by === 'program') {
       const changes = readChanges(call.args);
+      // First, so that an app which this call makes public has its password by then.
+      const changed = await changeModes(call, found, readModeChanges(call.args));
       const ofCertificate = await applyCertificateArgument(found, call.args);
       const erased = Object.keys(changes).length > 0 ? await change(call, found, changes) : undefined;
-      const settings = { ...(await read(found)).settings };
+      const now = await read(found);
+      const settings = { ...now.settings, ...reportModes(now.modes, changed) };
       // A program may pass the result back, and can't set this.
       delete settings.prefersHttps;
-      const warnings = [ofCertificate, erased?.warning, await followPrimary(changes)].filter(
+      const warnings = [...changed.warnings, ofCertificate, erased?.warning, await followPrimary(changes)].filter(
         (text) => text !== undefined,
       );
       return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
@@ -57,6 +65,7 @@ export const appSettings = appCommand(
       await choose(
         [
           ...describeAppSettings(current.settings, await current.readPublicPaths()),
+          ...describeModes(current.modes),
           domainsItem(current.domains),
           ownCertificateItem(current.certificates),
         ],
@@ -66,6 +75,10 @@ export const appSettings = appCommand(
     if (name === undefined) return undefined;
     if (name === 'domains') return await addDomain(services, { ...call, target: appTarget(cluster, { name: app }) });
     if (name === 'certificate') return await askForOwnCertificate(found, current.certificates);
+    if (name === 'password' || name === 'jobs' || name === 'maintenance') {
+      await askAndChangeMode(call, found, name, current.modes);
+      return undefined;
+    }
     const changes = await askForChange(name, current);
     if (changes === undefined) return undefined;
     await change(call, found, changes);
@@ -97,12 +110,15 @@ async function read({
   core,
   cluster,
   app,
-}: FoundApp): Promise<SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>>> {
+}: FoundApp): Promise<
+  SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>> & { modes: AppDetails['modes'] }
+> {
   const {
     settings,
     domains,
     certificates = [],
     configNames,
+    modes,
   } = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.readDetails(cluster.id, app, signal));
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
@@ -110,7 +126,7 @@ async function read({
   const listApps = () => withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
   const listOtherApps = async () => (await listApps()).map(({ id }) => id).filter((id) => id !== app);
   const readPublicPaths = async () => (await listApps()).find(({ id }) => id === app)?.publicPaths ?? [];
-  return { app, settings, domains, certificates, hosts, configNames, listOtherApps, readPublicPaths };
+  return { app, settings, domains, certificates, hosts, configNames, modes, listOtherApps, readPublicPaths };
 }
 
 function readPaths(list: unknown): AppPath[] {

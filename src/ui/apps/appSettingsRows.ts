@@ -3,6 +3,7 @@ import type { App } from '../../core/model/cluster/apps';
 import type { AppSettings } from '../../core/model/apps/appSettings';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { describeAppSettings, type DescribedSetting } from './describeAppSettings';
+import { describeModes, type DescribedMode } from './describeModes';
 import { appTarget } from '../target';
 import { FACT_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
@@ -11,11 +12,11 @@ import { tooltip } from '../rows/tooltip';
 /** The Settings row of an app. There is none until they are read, or if the platform has no settings. */
 export function appSettingsRows(
   cluster: ClusterSnapshot,
-  { id: app, publicPaths }: App,
+  { id: app, publicPaths, modes }: App,
   settings: AppSettings | undefined,
 ): Row[] {
   if (settings === undefined) return [];
-  const described = describeAppSettings(settings, publicPaths);
+  const described = [...describeAppSettings(settings, publicPaths), ...describeModes(modes)];
   const changed = described.filter(({ isDefault }) => !isDefault).length;
   return [
     new Row({
@@ -31,7 +32,7 @@ export function appSettingsRows(
   ];
 }
 
-function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting): Row {
+function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting | DescribedMode): Row {
   const { name, label, description, detail, isDefault } = setting;
   const target = appTarget(cluster, { name: app, setting: name });
   return new Row({

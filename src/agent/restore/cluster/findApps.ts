@@ -1,4 +1,5 @@
 /** Reads a backup of the apps, and compares it with this cluster. */
+import { nameModes } from '../../../core/model/apps/modes';
 import { UNDO_HOURS } from '../../../core/model/data/restore';
 import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/model/data/restoreCluster';
 import { joinNames } from '../../../core/model/format';
@@ -127,6 +128,8 @@ function listNotes(state: State, app: SavedApp, kept: readonly string[], own: re
       : redis !== undefined &&
         redis.hasSnapshot !== true &&
         `The Redis of ${name} starts empty, because ${redis.isCache ? 'a cache is not backed up' : 'this backup is from before Redis was backed up'}.`,
+    app.modes !== undefined &&
+      `${name} comes back with these settings, which App Settings can change: ${joinNames(nameModes(app.modes))}.`,
     stopped.length > 0 &&
       `The backup has ${name} with ${joinNames(stopped)} scaled to 0, so no such process starts. Run Scale App afterwards.`,
     owner !== undefined &&

@@ -140,7 +140,8 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
       const { nodes } = parts.snapshotOf(id);
       const hasSmallNodes = nodes.some(({ vitals }) => (vitals?.memoryTotalMb ?? nodeMb) < nodeMb * REPORTED_SHARE);
       const steps = setupSteps.map(({ title }) => title);
-      return { ...facts, setup: { facts: databases.describeSetup(nodes.length), steps, nodeMb, hasSmallNodes } };
+      const effects = databases.describeSetup(nodes.length, run.provider.computer !== undefined);
+      return { ...facts, setup: { facts: effects, steps, nodeMb, hasSmallNodes } };
     });
 
   const setUpNodes = (clusterId: string, context: OperationContext): Promise<void> =>

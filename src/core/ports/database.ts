@@ -34,7 +34,7 @@ export interface Databases {
   /** They set up the server on the nodes. */
   readonly setupSteps: readonly Step[];
   /** What the setup does to a cluster of this size, as sentences for its plan. */
-  describeSetup(nodes: number): readonly string[];
+  describeSetup(nodes: number, isOnThisComputer: boolean): readonly string[];
   /** Undefined if no node answers within some seconds. */
   read(run: Run): Promise<DatabaseReading | undefined>;
   /** Adds the further databases with these `names`, or else the app's own. */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { ignoring, type Docker, type DockerCall } from './docker';
 import { label, withLabel } from './labels';
 
-/** About 150 MB of packages are downloaded. */
+/** About 250 MB of packages are downloaded. */
 const BUILD_MS = 60 * 60_000;
 
 /** The one image of all nodes. `files` is its build context; other files make another image. */

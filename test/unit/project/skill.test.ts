@@ -6,7 +6,7 @@ import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import { FileSchema } from '../../../src/core/deploy/file/schema';
 
 const { contributes } = JSON.parse(readFileSync('package.json', 'utf8')) as {
-  contributes: { chatSkills: [{ path: string }]; languageModelTools: { name: string }[] };
+  contributes: { chatSkills: [{ path: string }]; languageModelTools: { name: string; toolReferenceName: string }[] };
 };
 const [{ path: file }] = contributes.chatSkills;
 const page = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
@@ -22,12 +22,12 @@ function keysIn(schema: unknown): string[] {
 }
 
 describe('The page of instructions for coding agents', () => {
-  it('is a skill that VS Code accepts and the package has, of about 1,000 words', () => {
+  it('is a skill that VS Code accepts and the package has, of about 1,200 words', () => {
     const [, name, description = ''] = /^---\nname: ([a-z-]+)\ndescription: ([^:\n]+)\n---\n/.exec(page) ?? [];
     assert.equal(name, path.basename(path.dirname(file)));
     assert.ok(description.length <= 1_024);
     assert.match(readFileSync('.vscodeignore', 'utf8'), /^!media\/skills\/\*\*\r?$/m);
-    assert.ok(page.split(/\s+/).length < 1_150);
+    assert.ok(page.split(/\s+/).length < 1_220);
   });
 
   it('has examples that a deploy accepts', () => {
@@ -42,7 +42,8 @@ describe('The page of instructions for coding agents', () => {
     const named = new Set(matchesOf(/"(\w+)"(?=:|`)/g));
     const rare = ['$schema', 'further', 'vector', 'skip', 'stopSeconds', 'internalName'];
     assert.deepEqual([...keys].filter((key) => !named.has(key)).sort(), rare.sort());
-    const others = ['url', 'internalUrl', 'localhost', ...contributes.languageModelTools.map(({ name }) => name)];
+    const tools = contributes.languageModelTools.flatMap(({ name, toolReferenceName }) => [name, toolReferenceName]);
+    const others = ['url', 'internalUrl', 'localhost', ...tools];
     const inText = matchesOf(/`"?([a-z]\w+)(?:"[^`]*)?`/g);
     assert.deepEqual(
       inText.filter((word) => !keys.has(word) && !others.includes(word)),

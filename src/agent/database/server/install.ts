@@ -104,7 +104,8 @@ const setups = pLimit(1);
 export const installDatabase = (): Promise<void> =>
   setups(async () => {
     if ((await checkDatabaseNode()).isInstalled) return;
-    await withApt(installPackages);
+    // The image of the nodes on this computer has the packages.
+    if (existsSync(NO_MAIN_CLUSTER) || (await findAbsent(DATABASE_PACKAGES)).length > 0) await withApt(installPackages);
     await addSystemUser(DATABASE_USER);
     await openFolders();
     const label = hostname().toLowerCase().replaceAll(/\W/g, '_').slice(0, 40);

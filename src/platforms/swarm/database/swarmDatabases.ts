@@ -16,9 +16,11 @@ const SCRIPT_MS = 30 * 60_000;
 export const swarmDatabases: Databases = {
   nodeMb: DATABASE_MEMORY.nodeMb,
   setupSteps: databaseServerSteps,
-  describeSetup: (nodes) => [
+  describeSetup: (nodes, isOnThisComputer) => [
     `Each of the ${nodes} nodes keeps a copy of the data. Any ${failureTolerance(nodes)} of them may fail: no acknowledged commit is lost, and writes resume within about a minute.`,
-    "Every node installs PostgreSQL 17, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.",
+    isOnThisComputer
+      ? 'The nodes come with PostgreSQL 17, Patroni, etcd and restic. Only nodes that were created with version 0.9.0 or earlier install them now.'
+      : "Every node installs PostgreSQL 17, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.",
     'The database takes about 100 MB of memory on each node, and about 4 MB for each connection. That memory is no longer available to apps.',
   ],
   read,

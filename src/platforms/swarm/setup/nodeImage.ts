@@ -1,4 +1,5 @@
 import { LOCAL_FILES } from '../../../protocol/deploy/localFiles';
+import { DATABASE_PACKAGES } from '../../../protocol/packages';
 import boot from './boot.sh';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';
@@ -25,6 +26,14 @@ const DOCKER_SETTINGS = { 'default-address-pools': [{ base: '10.213.128.0/17', s
 
 const FILES = [...LOCAL_FILES, { path: '/etc/docker/daemon.json', text: JSON.stringify(DOCKER_SETTINGS) }];
 
+const NO_MAIN_CLUSTER = '/etc/postgresql-common/createcluster.d/deis.conf';
+
+/** All nodes share one processor, so they would take long to install these side by side. None of Debian's own servers starts. */
+export const DATABASE_LAYER = `RUN echo 'create_main_cluster = false' | install -D -m 644 /dev/stdin ${NO_MAIN_CLUSTER} \\
+ && bash /opt/deis/setup ${DATABASE_PACKAGES.join(' ')} \\
+ && systemctl disable etcd.service patroni.service postgresql.service \\
+ && rm -rf /var/lib/apt/lists/* ${NO_MAIN_CLUSTER}`;
+
 /** The password `*` matches nothing. Each container makes a machine id of its own. */
 const DOCKERFILE = `FROM debian:13
 COPY setup boot /opt/deis/
@@ -34,6 +43,7 @@ RUN bash /opt/deis/setup ${NODE_PACKAGES.join(' ')} \\
  && systemctl mask ${MASKED.join(' ')} \\
  && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /usr/sbin/policy-rc.d \\
  && : > /etc/machine-id
+${DATABASE_LAYER}
 COPY etc /etc
 ENV container=docker SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
 STOPSIGNAL SIGRTMIN+3

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { clusterTag } from '../../../../src/core/model/cluster/cluster';
 import { isRefused } from '../../../../src/core/model/errors';
+import { POSTGRES_PROGRAMS } from '../../../../src/protocol/database/server';
 import { appPortAt, appPortOf } from '../../../../src/providers/local/addresses';
 import { checkBoot, explainNoLogin } from '../../../../src/providers/local/checkBoot';
 import type { Container } from '../../../../src/providers/local/containers';
@@ -60,6 +61,15 @@ describe('Nodes on this computer', () => {
     assert.equal(new Set(ids).size, 3);
     assert.equal(await onNode(first, 'systemctl', 'is-system-running', '--wait'), 'running');
     assert.equal(await onNode(first, 'docker', 'run', '--rm', 'busybox', 'echo', 'hello'), 'hello');
+  });
+
+  it("have the database's programs, and start none of Debian's own servers", async () => {
+    const script = `systemctl is-enabled etcd patroni postgresql; pg_lsclusters -h
+      patronictl version > /dev/null && restic version > /dev/null && ls ${POSTGRES_PROGRAMS}/postgres`;
+    assert.equal(
+      await onNode(first, 'sh', '-c', script),
+      `disabled\ndisabled\ndisabled\n${POSTGRES_PROGRAMS}/postgres`,
+    );
   });
 
   it("leave the computer's kernel settings alone", async () => {

@@ -117,7 +117,7 @@ describe('The tools for coding agents on a cluster', () => {
   }
   const use = async (name: string, given: object) => await (await prepare(name, given)).invoke();
 
-  it('a change names the data that it erases, in its confirmation and in its result', async () => {
+  it('a change names the data that it may erase, and is refused if that data is known', async () => {
     const text = 'This change erases the SQLite database /app/shop.db.';
     answer = () => ({ warning: text });
     const inputs = {
@@ -128,13 +128,16 @@ describe('The tools for coding agents on a cluster', () => {
     for (const [name, input] of Object.entries(inputs)) {
       loss = undefined;
       const early = await prepare(name, input);
-      loss = { app: 'shop', hasData: true, text };
+      loss = { app: 'shop', hasData: false, text };
       await assert.rejects(early.invoke(), /no longer what the user has confirmed/);
 
       const { markdown, invoke } = await prepare(name, input);
-      assert.match(markdown, /Data will be erased[^]*shop\.db/);
+      assert.match(markdown, /Data may be erased[^]*shop\.db/);
       assert.match(await invoke(), /erases the SQLite database/);
-      assert.match(JSON.stringify(calls.at(-1)), /"eraseData":true/);
+      assert.doesNotMatch(JSON.stringify(calls.at(-1)), /eraseData/);
+
+      loss = { app: 'shop', hasData: true, text };
+      await assert.rejects(invoke(), /shop\.db[^]*Only the user/);
     }
   });
 

@@ -2,9 +2,8 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { requireOrder, requireOrderOnNodes, type DiskLoss, type MayErase } from '../../core/model/cluster/diskLoss';
+import { eraseOnOrder, requireOrderOnNodes, type MayErase } from '../../core/model/cluster/diskLoss';
 import type { OperationContext } from '../../core/model/cluster/requests';
-import type { Arguments } from '../arguments';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
 import { withProgress } from '../progress';
@@ -55,19 +54,6 @@ export const askToErase =
     }
   };
 
-/** For a program, which gets the loss in `warnings` unless it is refused. */
-export const eraseOnOrder =
-  (args: Arguments, warnings: string[]): MayErase =>
-  (loss) => {
-    requireOrder(loss, args.erasesData());
-    warnings.push(loss.text);
-    return Promise.resolve(true);
-  };
-
-/** The arguments of a coding agent's change, whose confirmation has named these losses. */
-export const orderFor = (losses: readonly DiskLoss[]): { eraseData: true } | undefined =>
-  losses.some(({ hasData }) => hasData) ? { eraseData: true } : undefined;
-
 /** Call it before `node` goes down, or all nodes. A user has read about the data in the command's own question. */
 export async function guardNodes(
   call: Call,
@@ -89,7 +75,8 @@ export async function withDataGuard(
   change: (context: OperationContext) => Promise<unknown>,
 ): Promise<{ warning: string } | undefined> {
   const warnings: string[] = [];
-  const mayErase = call.by === 'user' ? askToErase(where) : eraseOnOrder(call.args, warnings);
+  const mayErase =
+    call.by === 'user' ? askToErase(where) : eraseOnOrder(call.args.erasesData(), (text) => warnings.push(text));
   await withProgress(title, (context) => change({ ...context, mayErase }));
   return warnings.length === 0 ? undefined : { warning: warnings.join(' ') };
 }

@@ -40,6 +40,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     'subfolders',
     'sql',
     'dropEnvFile',
+    'force',
   );
   if (args.has('subfolders') && !args.boolean('plan', false))
     throw invalidInput('"subfolders" can only be used with "plan".');

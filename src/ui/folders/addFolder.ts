@@ -1,3 +1,4 @@
+import { eraseOnOrder } from '../../core/model/cluster/diskLoss';
 import { invalidInput } from '../../core/model/errors';
 import { isOnComputer } from '../../core/model/machines/providers';
 import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/data/folders';
@@ -8,7 +9,7 @@ import { readApp } from './appFolder';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { askForKey } from '../backups/askForBucket';
-import { askToErase, eraseOnOrder, type GuardedApp } from '../calls/keepData';
+import { askToErase, type GuardedApp } from '../calls/keepData';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -31,7 +32,7 @@ export const addFolder = appCommand(
     const { args } = call;
     const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
     const erased: string[] = [];
-    const guarded = { ...found, mayErase: eraseOnOrder(args, erased) };
+    const guarded = { ...found, mayErase: eraseOnOrder(args.erasesData(), (text) => erased.push(text)) };
     const { existing, warnings } = await add(guarded, {
       ...request,
       storage: readStorage(args, found.cluster, folder),

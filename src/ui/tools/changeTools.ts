@@ -6,7 +6,6 @@ import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
 import { isGuardedFromTools } from '../../core/model/data/dataValues';
 import type { FoundApp } from '../calls/findApp';
-import { orderFor } from '../calls/keepData';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
 import { findApp, findLosses, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
@@ -65,7 +64,7 @@ export const setValues: Tool = async (call) => {
   const set = async () => {
     // A first deploy may need its values beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
-    const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), values: Object.fromEntries(entries) };
+    const args = { ...whereOf(found), ...skipOf(call), values: Object.fromEntries(entries) };
     const names = joinNames(entries.map(([name]) => name));
     return {
       said: `Set ${names} in ${app} on ${cluster.name}. Call deisStatus to check it.`,
@@ -95,7 +94,7 @@ export const scale: Tool = async (call) => {
   const offline = processes['web'] === 0 ? ' **The app will answer no requests.**' : '';
   const losses = await findLosses(found, { kind: 'scale', processes }, call.signal);
   const change = async () => {
-    const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), ...orderFor(losses), processes });
+    const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), processes });
     return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.`, output };
   };
   return {
@@ -119,7 +118,7 @@ export const rollBack: Tool = async (call) => {
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
   const losses = await findLosses(found, { kind: 'restart' }, call.signal);
   const change = async () => {
-    const args = { ...whereOf(found), ...skipOf(call), ...orderFor(losses), release };
+    const args = { ...whereOf(found), ...skipOf(call), release };
     const output = await outputOf(call, 'deis.app.rollBack', args);
     return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deisLogs to check it.`, output };
   };

@@ -1,5 +1,4 @@
 /** The tools that plan and deploy a folder. */
-import { orderFor } from '../calls/keepData';
 import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
@@ -142,7 +141,7 @@ export const deploy: Tool = async (call) => {
   const start = async () => {
     const deployed = (await deployForProgram(
       call.services,
-      { by: 'program', args: readArguments({ ...where, ...orderFor(losses), sql, plan: true }) },
+      { by: 'program', args: readArguments({ ...where, sql, plan: true }) },
       call.mayAsk ? (secrets) => askForSecrets(found, secrets, hidden) : undefined,
     )) as Deployed;
     return {

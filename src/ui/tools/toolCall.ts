@@ -34,7 +34,7 @@ export interface Confirmation {
   readonly effect: string;
   /** From the model or from files. They are shown as they are. */
   readonly lines?: readonly string[];
-  /** What it erases on the disks of processes. */
+  /** What it may erase on the disks of processes. */
   readonly losses?: readonly DiskLoss[];
 }
 
@@ -73,7 +73,10 @@ export function findApp(call: ToolCall, ...allowed: string[]): FoundApp {
   return { core: call.core, cluster, app };
 }
 
-/** `apps` are all that the change concerns. */
+/**
+ * What the change may erase in `apps`. VS Code may run a tool without its confirmation, so no tool orders that known data is erased.
+ * @throws ClusterError invalidInput
+ */
 export async function findLosses(
   { core, cluster, app }: FoundApp,
   change: ProcessChange,
@@ -81,7 +84,13 @@ export async function findLosses(
   apps = [app],
 ): Promise<DiskLoss[]> {
   const losses = await Promise.all(apps.map((each) => core.apps.findDiskLoss(cluster.id, each, change, signal)));
-  return losses.filter((loss) => loss !== undefined);
+  const found = losses.filter((loss) => loss !== undefined);
+  const known = found.filter(({ hasData }) => hasData);
+  if (known.length === 0) return found;
+  const { hide } = hidingOf(await readApps({ core, cluster, app }, apps, signal), []);
+  throw invalidInput(
+    `Nothing was changed, because this would erase data.${asData(hide(known.map((loss) => `${loss.app}: ${loss.text}`).join('\n')))}\nOnly the user can order that. Ask the user to make this change in the window, which can copy the data first, or to dismiss the warning under the app's row.`,
+  );
 }
 
 const exists = async ({ core, cluster, app }: FoundApp, signal: AbortSignal): Promise<boolean> =>

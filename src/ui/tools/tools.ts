@@ -46,8 +46,7 @@ function describe({ app: { cluster, app }, verb, effect, lines = [], losses = []
   // Only a fence that is at least as long can end the block.
   const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const where = `App \`${app}\` on the cluster \`${cluster.id}\` (${providerTitle(cluster)}).`;
-  const warning =
-    losses.length === 0 ? '' : `**Data ${losses.some(({ hasData }) => hasData) ? 'will' : 'may'} be erased.** `;
+  const warning = losses.length === 0 ? '' : '**Data may be erased.** ';
   return {
     title: `${verb} ${app} on ${cluster.name}?`,
     markdown: [where, warning + effect, ...(code === '' ? [] : [`${fence}text\n${code}\n${fence}`])].join('\n\n'),

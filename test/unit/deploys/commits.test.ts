@@ -42,9 +42,13 @@ for (const [way, release] of sample(Object.entries(WAYS), 2))
       assert.equal(live(), 'first');
     });
 
-    it('a program deploys that clone, and is told', async (t) => {
-      const { ann, live, lacks } = await overtaken(t);
-      assert.match(textOf(await ann.deployAsProgram('shop', '', {}), 'output'), lacks);
+    it('a program deploys that clone only with "force"', async (t) => {
+      const { cluster, ann, live, lacks } = await overtaken(t);
+      const error = textOf(await ann.deployAsProgram('shop', '', {}), 'error');
+      assert.match(error, lacks);
+      assert.match(error, /Pull .*"force": true/);
+      assert.deepEqual([live(), cluster.builds], ['bob', 2]);
+      assert.match(textOf(await ann.deployAsProgram('shop', '', { force: true }), 'output'), lacks);
       assert.equal(live(), 'first');
     });
 

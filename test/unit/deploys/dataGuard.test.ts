@@ -10,6 +10,7 @@ import { scaleApp } from '../../../src/ui/apps/scale';
 import { setConfig } from '../../../src/ui/apps/setConfig';
 import { Target } from '../../../src/ui/target';
 import { updateNodes } from '../../../src/ui/upkeep/updateNodes';
+import { openEditorOn } from './codingAgent';
 import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
 import { BROKEN, MemoryCluster } from './memoryCluster';
 
@@ -137,6 +138,24 @@ describe('The data on the disks of processes', () => {
     assert.equal(await warningOf(appSettings, { memoryMb: 200, compression: false }), '');
     assert.equal(await warningOf(scaleApp, { processes: { web: 4 } }), '');
     await assertNeedsOrder(scaleApp, { processes: { web: 1 } });
+  });
+
+  it('stops every tool of a coding agent, which may run without a confirmation', async (t) => {
+    const { cluster, computer, code } = await withData(t);
+    await computer.setConfig('shop', { COLOUR: 'teal' });
+    const { useTool } = await openEditorOn(t, computer);
+    for (const [tool, input] of Object.entries({
+      deis_deploy: {},
+      deis_setValues: { values: { A: 'b' } },
+      deis_scale: { processes: { web: 1 } },
+      deis_rollBack: { release: 1 },
+    }))
+      assert.match((await useTool(tool, { ...input, eraseData: true })).text, /shop\.db[^]*Only the user/, tool);
+    assert.deepEqual([code(), cluster.record('shop').releases.length], ['old', 2]);
+
+    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
+    await useTool('deis_deploy');
+    assert.equal(code(), 'new');
   });
 
   it('does not stop a program if it is dismissed, or if nothing is known and the look fails', async (t) => {

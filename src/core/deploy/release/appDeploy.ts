@@ -23,7 +23,7 @@ import { withMemberContext } from '../guess/facts/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
-import { requireOrder, type MayErase } from '../../model/cluster/diskLoss';
+import { eraseOnOrder, type MayErase } from '../../model/cluster/diskLoss';
 import { compareCommits } from './compareCommits';
 
 /** It has `advice` if the app does not work and its output shows why. */
@@ -50,7 +50,7 @@ export interface AppDeploy {
   readonly deploy: Deploy;
   /** Names the work that this deploy may undo. */
   readonly undone: string | undefined;
-  /** For each change of the deploy that replaces the app's processes. A program that is not refused gets the loss among the warnings. */
+  /** For each change of the deploy that replaces the app's processes. */
   readonly mayErase: MayErase;
   /** Adds what the app's output and its files say about the cause. */
   readonly explain: (error: DeployFailure) => Promise<DeployFailure>;
@@ -107,7 +107,7 @@ export async function beginDeploy(
   const source = await fromContext(tools.folders, given);
   const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
   const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
-  const { commit, replacesImage, undone, note } = await compareCommits(
+  const { commit, replacesImage, undone, isStale, note } = await compareCommits(
     tools,
     { app, source: given },
     kept ?? {},
@@ -115,8 +115,14 @@ export async function beginDeploy(
   );
   if (note !== undefined) context.write(`${note}\n`);
   const losses: string[] = [];
-  if (undone !== undefined && context.confirmUndo === undefined)
+  if (undone !== undefined && context.confirmUndo === undefined) {
+    if (isStale === true && context.isForced !== true)
+      throw invalidInput(
+        `${undone} So nothing was deployed. Pull that commit, and deploy again. To replace it anyway, run Deploy This Folder in the window, or let a program pass "force": true.`,
+      );
     losses.push(`${undone} To get that code back, roll ${app} back.`);
+  }
+  const { mayErase = eraseOnOrder(false, (text) => losses.push(text)) } = context;
   return {
     deploy: {
       ...tools,
@@ -131,10 +137,7 @@ export async function beginDeploy(
     },
     undone,
     async mayErase(loss) {
-      if (context.mayErase === undefined) {
-        requireOrder(loss, context.erasesData === true);
-        losses.push(loss.text);
-      } else if (!(await context.mayErase(loss))) return false;
+      if (!(await mayErase(loss))) return false;
       context.write(`Warning: ${loss.text}\n`);
       return true;
     },

@@ -8,6 +8,8 @@ const GIT_MS = 30_000;
 export interface ComparedCommits extends Pick<Deploy, 'commit' | 'replacesImage'> {
   /** What the deploy may undo. A user is asked, and a program gets it as a warning. */
   readonly undone?: string;
+  /** The folder certainly lacks the commit that runs, so a program needs an order. */
+  readonly isStale?: boolean;
   /** A line for the deploy's output. */
   readonly note?: string;
 }
@@ -37,7 +39,7 @@ function findUndone({ app, source }: AppToDeploy, running: ReleasedCommit, histo
   if (history === undefined) return unknown('Git is missing or finds no commit in this folder');
   const answer = contains(history, running);
   if (answer === 'unknown') return unknown('This clone is shallow');
-  if (answer === 'no') return { undone: `This folder does not contain ${named}.` };
+  if (answer === 'no') return { undone: `This folder does not contain ${named}.`, isStale: true };
 
   if (running.hasChanges !== true || running.clone === history.head.clone) return {};
   const text = `${app} was last deployed with uncommitted changes from another clone, which this folder may lack.`;

@@ -22,7 +22,7 @@ export interface DiskLoss {
   readonly text: string;
 }
 
-/** A user is asked, and false cancels the change. A program gets `requireOrder`. */
+/** A user is asked, and false cancels the change. A program has `eraseOnOrder`. */
 export type MayErase = (loss: DiskLoss) => Promise<boolean>;
 
 function nameData({ kind, subject }: AppWarning): string {
@@ -49,10 +49,14 @@ const ORDER_OF_PROGRAM = 'pass "eraseData": true';
 export const describeRefusal = ({ app, text }: DiskLoss, order: string): string =>
   `${text} So ${app} keeps running as it is. ${HOW_TO_KEEP} To erase it, ${order}.`;
 
-/** If the nodes can't tell and no data is known, a program's change goes on. @throws ClusterError invalidInput */
-export function requireOrder(loss: DiskLoss, erasesData: boolean): void {
-  if (loss.hasData && !erasesData) throw invalidInput(describeRefusal(loss, ORDER_OF_PROGRAM));
-}
+/** For a program, which is warned of the loss unless it is refused. If the nodes can't tell and no data is known, its change goes on. */
+export const eraseOnOrder =
+  (erasesData: boolean, warn: (text: string) => unknown): MayErase =>
+  (loss) => {
+    if (loss.hasData && !erasesData) return Promise.reject(invalidInput(describeRefusal(loss, ORDER_OF_PROGRAM)));
+    warn(loss.text);
+    return Promise.resolve(true);
+  };
 
 type WithWarnings = Pick<ClusterSnapshot, 'appWarnings' | 'processes'>;
 
@@ -65,7 +69,7 @@ function describeAppsWithData({ appWarnings = [], processes = [] }: WithWarnings
   return `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database, JSON data or uploads on the disks of processes. A node that goes down erases those of its processes.`;
 }
 
-/** `requireOrder` for a command that takes nodes down. It gives the warning for its result. @throws ClusterError invalidInput */
+/** The same for a command that takes nodes down. It gives the warning for its result. @throws ClusterError invalidInput */
 export function requireOrderOnNodes(
   cluster: WithWarnings,
   node: string | undefined,

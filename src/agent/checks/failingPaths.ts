@@ -19,6 +19,9 @@ const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const GUESSED_PATH =
   /\/\.|\.(?:php\d?|aspx?|jsp|cgi|env|ini|ya?ml|sql|bak|zip|gz|xml|txt|ico|png|map)(?:\/|$)|\/(?:wp-|cgi-bin|phpmyadmin|actuator)|\/\/|[;\\<]|%(?:2e|2f|5c|0|c0|ff|(?![\da-f]{2}))/i;
 
+/** A page whose code is a file, with that file's name. */
+export const PAGE_FILE = /(?<=\/)[^/]*\.(?:php\d?|aspx?|jsp|cgi)(?=\/|$)/i;
+
 export interface Evidence {
   /** From all routers, oldest first. */
   readonly failures: readonly FailedRequest[];
@@ -26,6 +29,8 @@ export interface Evidence {
   readonly releasedAt: number;
   /** How many requests the app has had in the last minutes. */
   readonly requests: number;
+  /** The names of the image's files of that kind. */
+  readonly pageFiles: ReadonlySet<string>;
 }
 
 /** `POST /signup` */
@@ -45,9 +50,10 @@ function isDuringScan({ method }: FailedRequest, { failures }: Evidence): boolea
 
 function failuresNeeded(request: FailedRequest, evidence: Evidence): number {
   const { key, method, path, outcome, endedAt } = request;
-  const { answers, releasedAt, requests } = evidence;
+  const { answers, releasedAt, requests, pageFiles } = evidence;
   if (!METHODS.includes(method) || outcome === 501) return Infinity;
-  if (GUESSED_PATH.test(path) && lastGoodAnswer(answers, key) === 0) return Infinity;
+  const withoutOwnPage = path.replace(PAGE_FILE, (name) => (pageFiles.has(name) ? 'page' : name));
+  if (GUESSED_PATH.test(withoutOwnPage) && lastGoodAnswer(answers, key) === 0) return Infinity;
   // An app answers with 503 while it gets ready.
   if (endedAt - releasedAt > TRIAL_MS || outcome === 503 || isDuringScan(request, evidence)) return IN_A_ROW;
   const good = answers

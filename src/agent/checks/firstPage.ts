@@ -124,6 +124,27 @@ async function probe(site: Site, url: URL): Promise<(Answer | undefined)[]> {
   return answer !== undefined && setsSecureCookie(answer) ? [answer, await get(site, url, 'page')] : [answer];
 }
 
+/** Whether the process takes a request, and then closes the connection or sends something other than HTTP/1.1. */
+const speaksNoHttp = ({ process, origins }: Site, path: string): Promise<boolean> =>
+  open(process, path, {
+    headers: { host: origins[0]?.host, 'user-agent': PROBE_AGENT },
+    signal: AbortSignal.timeout(LIMITS.requestMs),
+  }).then(
+    (reply) => {
+ reply.destroy();
+ return false;
+ },
+    (error: unknown) => /^(?:HPE_(?:INVALID_CONSTANT|INVALID_VERSION)|ECONNRESET|EPIPE)$/.test(String((error as NodeJS.ErrnoException).code)),
+  );
+
+/** It asks for a missing page too, because an app may crash only at its first one. */
+async function findOtherProtocol(site: Site): Promise<Finding[]> {
+  for (const path of ['/', '/static/deis-check']) if (!(await speaksNoHttp(site, path))) return [];
+  const text =
+    'The web process accepts connections at its port, but does not answer HTTP/1.1, so visitors get error 502. Routers speak only plain HTTP/1.1 to apps. Usually the port is that of PHP-FPM, gRPC or HTTPS. Put a web server in front of it, or choose a port with plain HTTP.';
+  return [{ kind: 'notHttp', subject: 'HTTP/1.1', text }];
+}
+
 /** `isComplete` is false if the app has not shown its first page. */
 export async function checkFirstPage(site: Site): Promise<{ findings: Finding[]; isComplete: boolean }> {
   const seen: Answer[] = [];
@@ -135,7 +156,7 @@ export async function checkFirstPage(site: Site): Promise<{ findings: Finding[];
     // Frameworks answer so at a name that their settings do not list.
     if (page?.status !== 400 && page?.status !== 403) break;
   }
-  if (page === undefined) return { findings: [], isComplete: false };
+  if (page === undefined) return { findings: await findOtherProtocol(site), isComplete: false };
   const { url } = page;
   const [missing, ...probed] = await Promise.all([
     findMissingFiles(site, page),

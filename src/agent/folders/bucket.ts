@@ -2,7 +2,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import http from 'node:http';
 import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/data/folders';
-import { SECOND } from '../system/timing';
+import { SECOND, sleep } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
 
 /** A thousand of the longest names fit, also if they are escaped. */
@@ -64,7 +64,7 @@ const escaped = (text: string): string =>
   encodeURIComponent(text).replaceAll(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
 
 /** Signs with AWS Signature Version 4. Some servers refuse a request that has `headers` which are not signed. */
-function ask(
+function askOnce(
   place: LocatedBucket,
   method: string,
   key: string,
@@ -91,6 +91,17 @@ function ask(
   const authorization = `AWS4-HMAC-SHA256 Credential=${place.accessKeyId}/${scope.join('/')}, SignedHeaders=${names}, Signature=${signature}`;
   const length = method === 'PUT' && { 'content-length': '0' };
   return send(method, url, { ...Object.fromEntries(signed), ...length, authorization }, 15 * SECOND);
+}
+
+/** R2 allows one write a second to a name, and every service is busy now and then. */
+const REPEAT = { statuses: [429, 500, 503], times: 2, pauseMs: 1.1 * SECOND };
+
+async function ask(...request: Parameters<typeof askOnce>): Promise<Reply> {
+  for (let left = REPEAT.times; ; left--) {
+    const reply = await askOnce(...request);
+    if (left === 0 || !REPEAT.statuses.includes(reply.status)) return reply;
+    await sleep(REPEAT.pauseMs);
+  }
 }
 
 export type BucketProblem = Extract<FolderProblemKind, 'unreachable' | 'keyRejected' | 'noBucket' | 'refused'>;

@@ -1,11 +1,11 @@
-/** What is in a folder, or at its path in the app's image. */
+/** What is in a folder, and who owns it. */
 import { readdir } from 'node:fs/promises';
 import { isSqliteName, LOCAL_VOLUME } from '../../core/model/data/folders';
 import type { FolderRecord } from '../../protocol/folders';
-import { createContainer } from '../apps/containers/oneOff';
+import { inspectImageAt } from '../apps/containers/imageFolder';
 import { readApp } from '../cluster/appRecord';
-import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
-import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';
+import { readRelease } from '../cluster/releaseRecord';
+import { BUSYBOX, LABEL, listContainers } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
 import { readMounts } from './mounts';
@@ -47,27 +47,6 @@ export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolea
   return found;
 }
 
-const INSPECT = `echo "dir $PWD"; echo "user $(${BUSYBOX} id -u):$(${BUSYBOX} id -g)"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
-${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MAX_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
-
-/** Looks into a container of the release that has no shared folder. */
-export async function inspectImageAt(data: ReleaseData, path: string, signal: AbortSignal) {
-  const id = await createContainer(data, {
-    entrypoint: [BUSYBOX, 'sh', '-c', INSPECT, path],
-    labels: { [LABEL.owner]: `${process.pid}` },
-    hostConfig: { LogConfig: { Type: 'none' } },
-  });
-  const lines: string[] = [];
-  await runProgram(['docker', 'start', '--attach', id], { signal, onLine: (line) => void lines.push(line) }).finally(
-    () => removeContainer(id),
-  );
-  const after = (word: string): string[] =>
-    lines.flatMap((line) => (line.startsWith(word) ? line.slice(word.length) : []));
-  const values = after('env ').map((line) => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')] as const);
-  const user = /^\d+:\d+$/.exec(after('user ')[0] ?? '')?.[0];
-  return { workDir: after('dir ')[0] ?? '/', user, values: Object.fromEntries(values), files: after('file ') };
-}
-
 /** By app: its last image that was inspected. */
 const users = new Map<string, { readonly tag: string; readonly user: string }>();
 
@@ -77,7 +56,7 @@ export async function findUser(app: string, signal: AbortSignal): Promise<string
     const data = await readRelease((await readApp(app)).releases[0]);
     const tag = data.build?.tag;
     if (tag !== undefined && tag !== users.get(app)?.tag)
-      users.set(app, { tag, user: (await inspectImageAt(data, '/.deis', signal)).user ?? ROOT });
+      users.set(app, { tag, user: (await inspectImageAt(data, '/.deis/none', signal)).user ?? ROOT });
     return (tag && users.get(app)?.user) ?? ROOT;
   } catch (error) {
     reportIfUnexpected(error);

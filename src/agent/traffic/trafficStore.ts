@@ -23,6 +23,7 @@ export const TRAFFIC_FOLDER = `${STATE_FOLDER}/traffic`;
 /** The apps get equal shares, so that none can push out the lines of another. */
 const LOG_BYTES = { all: 500 * MB, oneApp: 250 * MB } as const;
 const RECENT_LINES = 20;
+const RECENT_CHECKS = 3;
 
 /** A new app with the name of a destroyed one gets another folder, also on a node that was off meanwhile. */
 const folderName = ({ name, createdAt = 0 }: AppRecord): string => `${name}.${createdAt}`;
@@ -39,6 +40,8 @@ interface OpenApp {
   /** The last lines from the router, and the monotonic times of somewhat more. */
   readonly routerLines: AppLogLine[];
   readonly lineTimes: number[];
+  /** The last notes about the cluster's own requests to the app. */
+  readonly checkLines: AppLogLine[];
 }
 
 export class TrafficStore {
@@ -76,6 +79,7 @@ export class TrafficStore {
         failed: new FailedRequests(),
         routerLines: [],
         lineTimes: [],
+        checkLines: [],
       };
       this.#open.set(folder, open);
     }
@@ -109,6 +113,13 @@ export class TrafficStore {
     };
     if (open.routerLines.push(line) > RECENT_LINES) open.routerLines.shift();
     open.log.append([line]);
+  }
+
+  addCheckLine(app: AppRecord, text: string): void {
+    const source = { process: 'checks', version: app.releases[0]?.version ?? 0 };
+    this.addLines(app, source, [text]);
+    const { checkLines } = this.#openApp(app);
+    if (checkLines.push({ time: this.#lastTime, ...source, text }) > RECENT_CHECKS) checkLines.shift();
   }
 
   /** For output that Docker does not hold. A full disk must not fail the work that it comes from. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { describe, it, type TestContext } from 'node:test';
+import { changeApp } from '../../../src/agent/apps/changes/change';
 import { createAppRecord, readApp, updateApp, type AppRecord } from '../../../src/agent/cluster/appRecord';
 import { readState } from '../../../src/agent/cluster/state';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
@@ -10,7 +11,7 @@ import { addFolder } from '../../../src/agent/folders/changeFolder';
 import { changeFile, listFiles, writeFile } from '../../../src/agent/folders/files';
 import { FolderKeeper } from '../../../src/agent/folders/keepFolders';
 import { describeFolder } from '../../../src/agent/folders/status';
-import { repeat, SECOND } from '../../../src/agent/system/timing';
+import { repeat, SECOND, sleep } from '../../../src/agent/system/timing';
 import { VERSION } from '../../../src/protocol';
 import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
@@ -92,6 +93,86 @@ describe('Adding a folder in a bucket', () => {
     assert.ok((await add()).existing);
     await add(true);
     assert.ok((await hasFolder()) && bucket.requests.every((action) => action === 'list' || action === 'read'));
+  });
+
+  it('repeats a write that a busy bucket has refused', async (test) => {
+    const { bucket, cluster, add, hasFolder } = await withNodes(test);
+    bucket.refusals = { write: s3Error(429, 'TooManyRequests') };
+    cluster.on(cluster.nodes[1], () => void sleep(2 * SECOND).then(() => (bucket.refusals = {})));
+    await add();
+    assert.ok(await hasFolder());
+  });
+
+  describe("and the image's files", () => {
+    /** `seen` is what a container of the image reports. */
+    async function withImage(test: TestContext, seen: string) {
+      const shop = await withNodes(test);
+      const { cluster } = shop;
+      const [node] = cluster.nodes;
+      node.program = { output: `dir /app\n${seen}\n`, code: 0 };
+      const scripts: string[] = [];
+      cluster.intercept(/^POST \/containers\/create/, (send) => {
+        const created = send() as { Entrypoint: string[] };
+        scripts.push(created.Entrypoint.join(' '));
+        return created;
+      });
+      const release = () => cluster.release(app, { commands: { worker: 'work' } });
+      const deployAgain = () =>
+        cluster.run((agent) =>
+          changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({ app: old, data })),
+        );
+      return { ...shop, node, release, deployAgain, copies: () => scripts.filter((each) => each.includes(' dd ')).length };
+    }
+
+    it('copies them once', async (test) => {
+      const { add, release, deployAgain, copies } = await withImage(test, 'file logo.png');
+      await release();
+      await add();
+      assert.equal(copies(), 1);
+      await deployAgain();
+      assert.equal(copies(), 1);
+    });
+
+    it('copies them in the first deploy if the app has no image yet, unless the folder has files by then', async (test) => {
+      const { add, edit, node, release, deployAgain, copies } = await withImage(test, 'file logo.png');
+      await add();
+      await release();
+      await deployAgain();
+      assert.equal(copies(), 1);
+      await edit({ folder: undefined });
+      node.program.output += 'used \n';
+      await add();
+      assert.equal(copies(), 1);
+    });
+
+    it('copies nothing in a restore', async (test) => {
+      const { add, edit, release, deployAgain, copies } = await withImage(test, 'file logo.png');
+      await edit({ restore: { cluster: 'old', stage: 'data' } });
+      await add();
+      await edit({ restore: { cluster: 'old', stage: 'done' } });
+      await release();
+      await deployAgain();
+      assert.equal(copies(), 0);
+    });
+
+    it('does not take its own copy for the files of others when a failed change is repeated', async (test) => {
+      const { add, bucket, cluster, release, hasFolder } = await withImage(test, 'file logo.png');
+      await release();
+      cluster.swarm.onTask = (task) => (task.Status.State = 'failed');
+      await assert.rejects(add(), { code: 'unhealthy' });
+      bucket.put([`${PREFIX}logo.png`]);
+      cluster.swarm.onTask = () => undefined;
+      assert.deepEqual([(await add()).existing, await hasFolder()], [undefined, true]);
+    });
+
+    for (const seen of ['file db.sqlite3', 'sqlite data'])
+      it(`refuses a first deploy with "${seen}"`, async (test) => {
+        const { add, release, deployAgain, copies } = await withImage(test, seen);
+        await add();
+        await release();
+        await assert.rejects(deployAgain(), /The image has the database \/data\/d/);
+        assert.equal(copies(), 0);
+      });
   });
 
   it('names what a key may not do, and leaves nothing in the bucket', async (test) => {

@@ -74,10 +74,10 @@ export async function sendOwnLogs(
 ): Promise<void> {
   setMaxListeners(0, signal);
   const seen = new Set<string>();
-  let routerLines: readonly LogLine[] = [];
+  let notes: readonly LogLine[] = [];
   for (;;) {
     const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
-    const { record, routerLines: current = [] } = traffic.find(query.app) ?? {};
+    const { record, routerLines = [], checkLines = [] } = traffic.find(query.app) ?? {};
     const added = all
       .filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''))
       .filter((container) => query.id !== undefined || (record !== undefined && belongsTo(record, container)));
@@ -91,9 +91,9 @@ export async function sendOwnLogs(
       seen.add(`${incident.id} ${incident.kind}`);
       for (const line of await incidentLines(incident)) await send(line);
     }
-    const before = routerLines;
-    routerLines = query.router === undefined ? [] : [...current];
-    for (const line of routerLines.filter((each) => !before.includes(each) && each.time > (query.after ?? '')))
+    const before = notes;
+    notes = [...(query.router === undefined ? [] : routerLines), ...(query.id === undefined ? checkLines : [])];
+    for (const line of notes.filter((each) => !before.includes(each) && each.time > (query.after ?? '')))
       await send(line);
     if (query.after === undefined) {
       await sent;

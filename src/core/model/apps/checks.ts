@@ -19,6 +19,7 @@ const WARNING_LABELS = {
   needsCertificate: 'Needs a certificate',
   redirectLoop: 'Endless redirect',
   stillClosed: 'Still closed',
+  notHttp: 'Port answers no HTTP',
   unusedDatabase: 'Database never used',
 } as const;
 type WarningKind = keyof typeof WARNING_LABELS;

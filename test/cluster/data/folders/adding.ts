@@ -45,9 +45,10 @@ export async function testAddingFolders(parent: TestContext, folderApps: FolderA
 
   await step('a file that one process has stored is there for the next request, as a plain object', async () => {
     const [{ warnings }] = await Promise.all([add(), add({ app: NOTES, path: '/data', storage: { kind: 'volume' } })]);
-    assert.match(warnings.join(), /hides .*logo\.png/);
+    assert.doesNotMatch(warnings.join(), /hides/);
+    assert.match(await runInApp(cluster, GALLERY, 'find media -type f'), /logo\.png$/);
     await worksEverywhere();
-    assert.equal((await listObjects(place)).entries.filter(({ name }) => name.endsWith('.png')).length, 6);
+    assert.equal((await listObjects(place)).entries.filter(({ name }) => name.endsWith('.png')).length, 7);
     assert.equal(await runInApp(cluster, GALLERY, 'ls media/images | wc -l'), '6');
     assert.ok(!(await runInApp(cluster, GALLERY, 'env; cat /proc/mounts')).includes(relay.bucket.secretAccessKey));
   });

@@ -76,6 +76,7 @@ describe('The checks of running apps', () => {
     const writes = cluster.writes.length;
     await cluster.pass(600);
     assert.deepEqual([seen.pageRequests, cluster.writes.length], [3, writes]);
+    assert.match(cluster.nodes[0].keptLines.join('\n'), /^shop: \[deis\] The cluster itself .*\/deis-check[^\n]*$/);
   });
 
   // This cluster has no domain, so each app has only its local name.

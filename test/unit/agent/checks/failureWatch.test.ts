@@ -125,6 +125,16 @@ describe('A path that fails', () => {
     assert.equal(await warnings(), '');
   });
 
+  it('gets a warning for a .php page that the image has, and for no other', async (test) => {
+    const { cluster, visit, visitOften, warnings } = await withShop(test);
+    const [leader] = cluster.nodes;
+    leader.program = { output: '/var/www/html/signup.php\n', code: 0 };
+    await visitOften(3, 'POST /xmlrpc.php', 500);
+    await visit('POST /signup.php', 500);
+    assert.match(await warnings(), /^POST \/signup\.php fails with error 500[^\n]*$/);
+    assert.equal(leader.commands.length, 1);
+  });
+
   it('is quoted without tokens, queries and values, once for its route', async (test) => {
     const { visit, warnings } = await withShop(test);
     for (const path of ['/reset/a1b2c3d4e5', '/reset/f6g7h8i9j0'])

@@ -47,6 +47,13 @@ describe('The first page of an app', () => {
     ]);
   });
 
+  it('A port that answers with another protocol, or with nothing, is named', async () => {
+    const settingsOfHttp2 = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
+    for (const answer of [settingsOfHttp2, ''])
+      assert.deepEqual((await check(({ socket }) => socket.end(answer))).found, ['notHttp HTTP/1.1']);
+    assert.deepEqual((await check(({ url, socket }, reply) => (url === '/' ? socket.end() : reply.end()))).found, []);
+  });
+
   it('Development servers and debuggers are named once for each framework', async () => {
     const server = { server: 'Werkzeug/3.1.3 Python/3.13.1' };
     const { findings } = await check(site({ '/': [200, '', server], '*': [200, 'if (!EVALEX_TRUSTED) {', server] }));

@@ -64,7 +64,7 @@ export class FakeNode implements Machine {
       view,
       peers,
       outages: new Outages(),
-      traffic: { addLines },
+      traffic: { addLines, addCheckLine: ({ name }: AppRecord, text: string) => void this.keptLines.push(`${name}: ${text}`) },
       images: new ImageStore(view, peers),
       news: new Changes(),
     };

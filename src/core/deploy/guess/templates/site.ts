@@ -53,7 +53,7 @@ const configuration = ({ isSinglePage, base, hashed }: Site): string => lines`
       ${hashed !== undefined && 'if (-f /hashed$uri) { set $of_file "max-age=31536000, immutable"; }'}
       location ~ /[.](?!well-known/) { return 404; }
       location / {
-        if (-f $request_filename/index.html) { break; }
+        if (-f $request_filename/index.html) { ${base === undefined ? '' : `rewrite ^(.*[^/])$ ${base}$1/ permanent; `}break; }
         try_files $uri $uri.html ${isSinglePage ? '@missing' : '=404'};
       }
   ${isSinglePage && SINGLE_PAGE}

@@ -149,7 +149,7 @@ const Process = object({
     Command,
   ),
   stopSeconds: key(
-    `How long a worker may take to finish its job when it is stopped. The default is ${STOP_SECONDS.usual}.`,
+    `How long a process may take to finish its work when it is stopped. The default is ${STOP_SECONDS.usual}.`,
     integer(1, STOP_SECONDS.max),
   ),
 });

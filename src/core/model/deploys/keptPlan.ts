@@ -36,7 +36,7 @@ export interface KeptPlan {
   readonly shown: string[];
 }
 
-/** How long a worker may take to stop. */
+/** How long a process may take to stop. */
 export const STOP_SECONDS = { usual: 30, max: 600 } as const;
 
 /** An app may have the name `constructor`. */

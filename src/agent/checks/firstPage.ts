@@ -131,10 +131,13 @@ const speaksNoHttp = ({ process, origins }: Site, path: string): Promise<boolean
     signal: AbortSignal.timeout(LIMITS.requestMs),
   }).then(
     (reply) => {
- reply.destroy();
- return false;
- },
-    (error: unknown) => /^(?:HPE_(?:INVALID_CONSTANT|INVALID_VERSION)|ECONNRESET|EPIPE)$/.test(String((error as NodeJS.ErrnoException).code)),
+      reply.destroy();
+      return false;
+    },
+    (error: unknown) =>
+      /^(?:HPE_(?:INVALID_CONSTANT|INVALID_VERSION)|ECONNRESET|EPIPE)$/.test(
+        String((error as NodeJS.ErrnoException).code),
+      ),
   );
 
 /** It asks for a missing page too, because an app may crash only at its first one. */

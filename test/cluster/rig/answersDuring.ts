@@ -15,4 +15,3 @@ export async function answersDuring(address: string, work: () => Promise<unknown
   await visiting;
   return answers;
 }
-

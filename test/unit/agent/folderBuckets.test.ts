@@ -121,7 +121,13 @@ describe('Adding a folder in a bucket', () => {
         cluster.run((agent) =>
           changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({ app: old, data })),
         );
-      return { ...shop, node, release, deployAgain, copies: () => scripts.filter((each) => each.includes(' dd ')).length };
+      return {
+        ...shop,
+        node,
+        release,
+        deployAgain,
+        copies: () => scripts.filter((each) => each.includes(' dd ')).length,
+      };
     }
 
     it('copies them once', async (test) => {

@@ -25,6 +25,7 @@ import type { ChangeKind } from '../releases/changeKind';
 import { adviseOnInit, isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../../system/unexpected';
 import { settleModes } from './currentModes';
+import { fillNewFolder } from './newFolder';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
 import { withCommandSource } from './commandSource';
@@ -180,6 +181,8 @@ async function carryOut(
   const tableHashes = tables?.hashes ?? app.tableHashes;
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
+  // The release command may need those files too.
+  const newFolder = await fillNewFolder(stream, what, app, data, edit);
   if (isRelease) {
     for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
     const watch: ReleaseWatch = {
@@ -214,6 +217,7 @@ async function carryOut(
     await edit(({ change, plan = running.plan, builtOn, checks, modes }) => ({
       ...running,
       tableHashes,
+      newFolder,
       change,
       plan,
       builtOn,

@@ -76,7 +76,8 @@ it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUT
         t.diagnostic(JSON.stringify([...changed]));
         assert.deepEqual([...changed.keys()], ['200 first!', '200 second!']);
 
-        const failing = () => assert.rejects(setEdition('late'), { message: /^(?!.*still serve).*remains the current/ });
+        const failing = () =>
+          assert.rejects(setEdition('late'), { message: /^(?!.*still serve).*remains the current/ });
         const undone = await answersDuring(address, failing);
         t.diagnostic(JSON.stringify([...undone]));
         assert.deepEqual([...undone.keys()], ['200 second!', '200 late!']);
@@ -87,19 +88,27 @@ it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUT
       title: "A new folder gets the image's files once, and a job and a long request outlast a deploy",
       async run() {
         const { folder } = folderOf(SHOP);
-        const deployShop = () => runPlan(cluster, 'shop', folder, (_, work) => work({ ...context, write: () => undefined }), {});
+        const deployShop = () =>
+          runPlan(cluster, 'shop', folder, (_, work) => work({ ...context, write: () => undefined }), {});
         const [{ address } = assert.fail()] = await deployShop();
         const { origin, port, host } = new URL(address);
         assert.equal(await runInApp(cluster, 'shop', 'cat media/faces/default.txt && rm media/gone.txt'), 'a face');
         assert.match(await readLog(cluster, 'shop'), /\[deis\] The cluster itself .*\/deis-check/);
 
         const reply = await new Promise<IncomingMessage>((resolve, reject) =>
-          get({ host: '127.0.0.1', port, path: '/report', headers: { host }, agent: false }, resolve).on('error', reject),
+          get({ host: '127.0.0.1', port, path: '/report', headers: { host }, agent: false }, resolve).on(
+            'error',
+            reject,
+          ),
         );
         const report = text(reply).catch(String);
         writeFileSync(`${folder}/README.md`, 'One more line.\n');
         await deployShop();
-        await eventually(async () => assert.match(await readLog(cluster, 'shop'), /The last job is done/), 20_000, 2_000);
+        await eventually(
+          async () => assert.match(await readLog(cluster, 'shop'), /The last job is done/),
+          20_000,
+          2_000,
+        );
         assert.equal(await runInApp(cluster, 'shop', 'find media -type f'), 'media/faces/default.txt');
         assert.match(await report, /done$/);
 

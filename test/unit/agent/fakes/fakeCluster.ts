@@ -64,7 +64,10 @@ export class FakeNode implements Machine {
       view,
       peers,
       outages: new Outages(),
-      traffic: { addLines, addCheckLine: ({ name }: AppRecord, text: string) => void this.keptLines.push(`${name}: ${text}`) },
+      traffic: {
+        addLines,
+        addCheckLine: ({ name }: AppRecord, text: string) => void this.keptLines.push(`${name}: ${text}`),
+      },
       images: new ImageStore(view, peers),
       news: new Changes(),
     };

@@ -10,7 +10,7 @@ const OLDEST_VERSION = 20;
 const CHECK_MS = 20_000;
 
 /** Measured on idle nodes, rounded up. Apps and their images come on top. */
-export const NEEDS = { memoryMbOfNode: 200, diskMbOfNode: 250, diskMbOfImage: 1100 } as const;
+export const NEEDS = { memoryMbOfNode: 200, diskMbOfNode: 250, diskMbOfImage: 1210 } as const;
 
 const Info = v.object({
   id: v.string(),

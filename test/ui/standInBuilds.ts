@@ -18,8 +18,8 @@ export function withCluster(real: Operator): Operator {
   const { deploys } = real;
   return {
     ...shown,
-    ask: () => Promise.resolve({ releases: [], others: [], versions: [] } as never),
-    apps: { ...real.apps, list: none },
+    ask: () => Promise.resolve({ releases: [], hiding: { values: [], publicNames: [] }, versions: [] } as never),
+    apps: { ...real.apps, list: none, readLogs: () => Promise.resolve('') },
     plans: { ...real.plans, findAppOfFolder: nothing, findRestOfSite: none },
     deploys: {
       ...deploys,

@@ -31,7 +31,8 @@ const LONG: readonly TerminalRequest['command'][] = ['run', 'console', 'pg:psql'
 
 type AppRequest = Exclude<TerminalRequest, { command: 'apps' }>;
 
-function operate(operation: Operation, live: App, request: AppRequest): Promise<TerminalResult> {
+/** It must reject and never throw. Otherwise `watchSession` would lose its race unobserved, and that ends the agent. */
+async function operate(operation: Operation, live: App, request: AppRequest): Promise<TerminalResult> {
   switch (request.command) {
     case 'info':
       return showInfo(operation, live, request);

@@ -60,8 +60,8 @@ export async function mendsRow(t: TestContext, cluster: OpenCluster, host: strin
 
   const psql = atTerminal(t, host, 'deis pg:psql -a shop');
   await psql.shows(/app_shop=> /);
-  await psql.type('TABLE ord\t', /orders /);
-  await psql.type('LIMIT 0;\r', /\(0 rows\)/);
+  await psql.type('TABLE ord\t', /ers/);
+  await psql.type(' LIMIT 0;\r', /\(0 rows\)/);
   await psql.type("DO $$ BEGIN RAISE NOTICE 'asleep %', 1; PERFORM pg_sleep(600); END $$;\r", /asleep 1/);
   await psql.type(CTRL_C, /canceling statement[^]*=> /);
   await psql.type(`${setNote('Müller')}\r`, /UPDATE 1/);
@@ -74,7 +74,8 @@ export async function keepsPsqlFromNode(cluster: OpenCluster, node: { name: stri
   const runScript = (sql: string) => aliasAt(node.address).start(['pg:psql', '-a', 'shop'], sql).ended;
   const files = ['/tmp/of-node', '/var/tmp/of-node', '/etc/of-node', '/usr/local/of-node', '/run/of-node'];
   await cluster.onNode(node.name, 'sudo', 'touch', ...files);
-  const connect = (port: number): string => `\\! nc -w 2 ${node.address} ${port} < /dev/null; echo "${port}: $?"`;
+  const connect = (port: number): string =>
+    `\\! nc -w 2 ${node.address} ${port} < /dev/null > /dev/null; echo "${port}: $?"`;
   const { stdout, stderr } = await runScript(
     [
       `\\! id -u; ls ${files.join(' ')} /run/docker.sock`,

@@ -5,9 +5,9 @@ import { ClusterError } from '../../core/model/errors';
 import { AgentError } from '../errors';
 import { log } from './timing';
 
-/** A file or a process that has just gone, a peer that is away, or a stream whose other end has left. */
+/** A file or a process that has just gone, a peer that is away, a stream whose other end has left, or an app's answer that is no HTTP. */
 const EXPECTED_CODE =
-  /^(?:ENOENT|ENOTDIR|ENODEV|ESRCH|ENOTEMPTY|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|ABORT_ERR)$|^(?:ECONN|EHOST|ENET|ERR_STREAM_)/;
+  /^(?:ENOENT|ENOTDIR|ENODEV|ESRCH|ENOTEMPTY|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|ABORT_ERR)$|^(?:ECONN|EHOST|ENET|ERR_STREAM_|HPE_)/;
 /** Docker's answers for an object that has gone or changed meanwhile. */
 const EXPECTED_STATUSES: readonly unknown[] = [404, 409];
 const MAX_REMEMBERED = 200;

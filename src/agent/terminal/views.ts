@@ -41,12 +41,22 @@ const describeScale = (scale: App['scale']): string =>
     .map(([type, count]) => `${type}=${count}`)
     .join(' ') || 'not deployed';
 
+/** Only a change that has failed leaves processes of a version after the current one. */
+function warnOfRejected({ processes, releases: [release], busyWith }: App): string[] {
+  const rejected = processes.find(({ version, state }) => state === 'up' && version > (release?.version ?? 0));
+  if (rejected === undefined || busyWith !== undefined) return [];
+  return [
+    `The change to v${rejected.version} has failed, but processes of it still serve, until the cluster has replaced them.`,
+  ];
+}
+
 /** `hide` is for the sentences that quote the app. */
 function listWarnings(app: App, hide = (text: string): string => text): string[] {
   const { isFailing, requestFailures, incidents = [], warnings, isPaused } = app;
   return [
     ...(isPaused === true ? ['The app was restored, and is paused until the old cluster is gone.'] : []),
     ...(isFailing === true ? ['All processes of a type fail their health check or keep ending.'] : []),
+    ...warnOfRejected(app),
     ...(requestFailures === undefined ? [] : [`${describeFailedRequests(requestFailures)}.`]),
     ...incidents.map(({ type, number, kind, detail }) => `${type}.${number}: ${describeIncident(kind)}. ${detail}`),
     ...showDomains(app).warnings,

@@ -125,7 +125,7 @@ async function askAndAdd(
   const given = await showInputBox({
     title: `Shared Folder of ${app} on ${cluster.name}`,
     prompt:
-      'Enter the path at which the app stores its uploads. The folder hides what the image has there. It is no place for SQLite.',
+      'Enter the path at which the app stores its uploads. A new folder starts with the files that the image has there. It is no place for SQLite.',
     placeHolder: '/app/media',
     value: folder?.path ?? suggested,
     ignoreFocusOut: true,

@@ -11,7 +11,7 @@ import type { Service, Task } from '../containers/services';
 import { readLastLines } from '../logs/logs';
 import { hasTakenAll, isAnyStopping, RECOUNT_MS } from './shortage';
 
-export interface ProcessType {
+interface ProcessType {
   readonly app: AppRecord;
   readonly target: ServiceTarget;
   readonly service: Service | undefined;

@@ -101,9 +101,9 @@ export async function undo(
   error: unknown,
 ): Promise<unknown> {
   stream.send({ event: 'step', step: 'undo', text: 'Returning to the last release' });
-  const left = await returnToRecord(agent, stream, name, checkLock).catch(
-    (cause: unknown) => void log(`The leader will restore ${name}: ${messageOf(cause)}`),
-  );
+  const left = await returnToRecord(agent, stream, name, checkLock).catch((cause: unknown): undefined => {
+    log(`The leader will restore ${name}: ${messageOf(cause)}`);
+  });
   if (left === 0 || stream.signal.aborted || hasCode(error, 'interrupted') || hasCode(error, 'noQuorum')) return error;
   const serving =
     left === undefined

@@ -5,7 +5,7 @@ import type { FakeCluster } from './fakeCluster';
 import type { Task } from './fakeDocker';
 
 export const SHARE = 37;
-export const REFUSAL = 'FATAL: too many connections for role "app_shop"';
+const REFUSAL = 'FATAL: too many connections for role "app_shop"';
 const START_MS = 8_000;
 const STOP_MS = 12_000;
 const RESTART_MS = 2_000;

@@ -1,4 +1,8 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import * as vscode from 'vscode';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../src/core/model/apps/appSettings';
 import type { Operator } from '../../src/core/operator';
 import { appCommands } from '../../src/ui/apps/commands';
@@ -6,7 +10,7 @@ import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';
-import { answerBoxes } from './window';
+import { answerBoxes, choosing } from './window';
 
 const cluster = {
   id: 'deis-aaaaa',
@@ -29,13 +33,20 @@ describe('App Settings and Trust Proxy', () => {
   afterEach(() => boxes?.restore());
 
   const apps = {
+    list: async () => [],
+    reread: () => undefined,
     readDetails: async () => ({ settings, domains: [], configNames: [] }),
     setSettings: async (_id: string, _app: string, changes: object) => (settings = { ...settings, ...changes }),
     readTrustedProxies: async () => networks,
     setTrustedProxies: async (_id: string, given: string[]) => (networks = given),
   };
-  const plans = { findNewAddresses: async () => new Map() };
-  const core = { apps, plans, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
+  const plans = { findNewAddresses: async () => new Map(), findRestOfSite: async () => [] };
+  const sent: object[] = [];
+  const ask = async (_id: string, _ability: string, _name: string, input: { password?: string }) => {
+    sent.push(input);
+    return { apps: ['shop'], links: ['https://shop.test/?key=A'], warnings: [], password: input.password && 'secret' };
+  };
+  const core = { apps, plans, ask, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
   const operator = new LazyOperator(
     async () => core as unknown as Operator,
     async () => true,
@@ -68,6 +79,34 @@ describe('App Settings and Trust Proxy', () => {
     boxes = answerBoxes('256 MB');
     await run('deis.app.settings', new Target(cluster.id, undefined, undefined, { name: 'shop', setting: 'memoryMb' }));
     assert.equal(settings.memoryMb, 256);
+  });
+
+  it('a user gets a password, pauses the work, and closes the site with a page of her own', async () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-page-'));
+    const page = path.join(folder, 'closed.html');
+    writeFileSync(page, '<h1>Bientôt</h1>');
+    const { showOpenDialog } = vscode.window;
+    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(page)] });
+    const lists = choosing('Password', 'Generate', 'Jobs and workers', 'Off', 'Maintenance', 'my own page');
+    boxes = answerBoxes();
+    try {
+      for (let turn = 0; turn < 3; turn++)
+        await run('deis.app.settings', new Target(cluster.id, undefined, undefined, { name: 'shop' }));
+    } finally {
+      lists.restore();
+      Object.assign(vscode.window, { showOpenDialog });
+      rmSync(folder, { recursive: true });
+    }
+    assert.deepEqual(sent, [
+      { app: 'shop', password: 'new' },
+      { app: 'shop', areJobsOff: true },
+      { app: 'shop', isClosed: true, page: '<h1>Bientôt</h1>' },
+    ]);
+    assert.match(boxes.shown[0]?.text ?? '', /secret/);
+    assert.deepEqual(
+      boxes.shown.map(({ buttons }) => buttons),
+      [['Copy Password'], [], ['Open as Owner', 'Copy Link']],
+    );
   });
 
   it('a user pastes a list of networks, and a program reads and clears it', async () => {

@@ -4,11 +4,11 @@ import { pageProblem } from '../../core/model/apps/modes';
 import { OpenPaths } from '../../protocol/apps/modes';
 import { validatedText } from '../../protocol/schemas';
 
-const Secret = v.pipe(v.string(), v.regex(/^[\dA-F]{32,64}$/));
+const Secret = v.pipe(v.string(), v.regex(/^[\w-]{20,64}$/));
 
 export const ModesRecord = v.looseObject({
-  /** `hash` is the password's SHA-256. It is also the cookie of a visitor who has entered the password, so it is secret. */
-  password: v.optional(v.looseObject({ hash: Secret, open: OpenPaths })),
+  /** The text is also a visitor's cookie. It is generated and opens only this site, so a hash would protect nothing. */
+  password: v.optional(v.looseObject({ text: Secret, open: OpenPaths })),
   areJobsOff: v.optional(v.boolean()),
   /** `key` is in the owner's link and cookie. */
   maintenance: v.optional(

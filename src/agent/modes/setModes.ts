@@ -1,5 +1,5 @@
 /** Turns a password, paused work and maintenance on and off. It takes no lock, so a site can be closed in the middle of a deploy. */
-import { createHash, randomInt } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { hasGate, pausesWork, type ChangedModes, type ModeChanges } from '../../core/model/apps/modes';
 import { STOP_SECONDS } from '../../core/model/deploys/keptPlan';
@@ -25,13 +25,11 @@ import { appsOfSite } from '../apps/releases/keptPlans';
 /** None of these looks like another. */
 const CHARACTERS = 'abcdefghjkmnpqrstuvwxyz23456789';
 
-/** It has 99 random bits, so it needs neither a slow hash nor a limit on guesses. */
+/** It has 99 random bits, so it needs no limit on guesses. */
 const newPassword = (): string =>
   Array.from({ length: 4 }, () =>
     Array.from({ length: 5 }, () => CHARACTERS.charAt(randomInt(CHARACTERS.length))).join(''),
   ).join('-');
-
-const hashOf = (password: string): string => createHash('sha256').update(password).digest('hex').toUpperCase();
 
 type SiteModes = Pick<ModesRecord, 'password' | 'maintenance'>;
 
@@ -45,9 +43,9 @@ function decidePassword(site: readonly AppRecord[], { password: wish, openPaths 
     return { modes: { password: undefined } };
   }
   const open = [...new Set(openPaths ?? old?.open)];
-  if (old !== undefined && wish !== 'new') return { modes: { password: { hash: old.hash, open } } };
+  if (old !== undefined && wish !== 'new') return { modes: { password: { text: old.text, open } } };
   const generated = newPassword();
-  return { modes: { password: { hash: hashOf(generated), open } }, generated };
+  return { modes: { password: { text: generated, open } }, generated };
 }
 
 /** A site that is closed again keeps its link and its page. */

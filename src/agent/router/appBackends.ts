@@ -81,9 +81,9 @@ ${addressRules(routes)}
   acl streams req.hdr_val(content-length) gt 0
   http-request track-sc2 str(get.),concat(,txn.app) table counters if METH_GET !streams
   acl repeatable sc2_conn_cur 1:${MAX_REPEATABLE}
-${chooseGate}
   use_backend releases if { ${field('releases')} -m len gt 0 } repeatable !{ path / }
   use_backend get.%[var(txn.app)] if repeatable
+${chooseGate}
   use_backend app.%[var(txn.app)]
   default_backend unknown`;
 

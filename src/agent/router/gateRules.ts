@@ -2,7 +2,7 @@
 import { PROBE_AGENT } from '../../core/model/apps/traffic';
 import { RUN_FOLDER } from '../system/files';
 import { HOST_MAP, reply } from './appBackends';
-import { gateField, NONE } from './gateMap';
+import { gateField, NONE, SIGNS, type GateField } from './gateMap';
 import { LEAVES } from './pathRules';
 import { PROCESS_MAP } from './processMap';
 import type { Route } from './routes';
@@ -47,69 +47,79 @@ export const gateFiles = (routes: readonly Route[]): (readonly [string, string])
 export const noteOwner = (routes: readonly Route[]): string =>
   hasPaths(routes) ? '  http-request set-var(txn.owner) var(txn.app)' : '';
 
+const lookUp = (routes: readonly Route[], sign: string): string =>
+  `var(txn.${hasPaths(routes) ? 'owner' : 'app'}),concat(${sign},txn.app),map(${PROCESS_MAP})`;
+const detail = (routes: readonly Route[], name: GateField): string =>
+  `${lookUp(routes, SIGNS.details)},${gateField(name)}`;
+
+const STRANGER = 'gated !has_cookie !has_password';
+
 /** `txn.path` is the path as the visitor has sent it. If `pathRules` exist, they have noted it. */
-const openRules = (routes: readonly Route[]): string[] =>
-  listOpenPaths(routes).length === 0
-    ? []
-    : [
-        ...(hasPaths(routes) ? [] : ['  http-request set-var(txn.path) path if gated !admitted']),
-        `  http-request set-var(txn.in) str(open) if gated !admitted { ${gateField('openOf')},concat(,txn.path,/),map_beg(${OPEN_MAP}) -m found } !{ var(txn.path) -i -m reg '${LEAVES}' }`,
-      ];
+function stopStrangers(routes: readonly Route[]): string {
+  if (listOpenPaths(routes).length === 0) return `  http-request allow if ${STRANGER}`;
+  const notePath = hasPaths(routes) ? '' : '{ path,set-var(txn.path) -m found }';
+  const isBelowOpenPath = `{ ${detail(routes, 'openOf')},concat(,txn.path,/),map_beg(${OPEN_MAP}),set-var(txn.open) -m found }`;
+  return `  http-request allow if ${STRANGER} ${notePath} !${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
+}
 
-const IS_STOPPED = `gated !admitted || gated { path ${OWNER_PATH} }`;
-/** It must be the first choice of a backend. */
-export const CHOOSE_GATE = `  use_backend gate if ${IS_STOPPED}`;
+/** The owner may open the link again, and her browser may still send the site's password. */
+const whileClosed = (routes: readonly Route[]): string =>
+  routes.some(({ gate }) => gate?.maintenance !== undefined)
+    ? `  http-request allow if gated { path ${OWNER_PATH} }
+  http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }`
+    : '';
 
-const setCookie = (domain: string, condition: string): string =>
-  `  http-after-response add-header Set-Cookie "%[${gateField('cookie')}]=%[var(txn.token)]; Path=/${domain}; Max-Age=${COOKIE_SECONDS}; HttpOnly; SameSite=Lax%[var(txn.secure)]" if ${condition}`;
+const setCookie = (routes: readonly Route[], domain: string, condition: string): string =>
+  `  http-after-response add-header Set-Cookie "%[${detail(routes, 'cookie')}]=%[var(txn.token)]; Path=/${domain}; Max-Age=${COOKIE_SECONDS}; HttpOnly; SameSite=Lax%[var(txn.forwardedProto,http),regsub(^http,),regsub(s,;Secure)]" if { var(txn.entered) -m bool } ${condition}`;
 
 /**
- * For the public frontend, after `pathRules` and before `COUNTING_RULES`, so that a refused request is not counted. A browser repeats the
- * password with each request, so only that value of the Authorization header is removed. The cookie lets the app's own values through.
+ * For the public frontend, after `pathRules` and before `COUNTING_RULES`. `allow` skips all further rules, so a stopped request is not
+ * counted, and gets no process. Each rule costs every request about 0.4%, which is why conditions do much of the work.
+ *
+ * A browser repeats the password with each request, so only that value of the Authorization header is removed. The cookie lets the app's
+ * own values through. CDNs prefer headers such as CDN-Cache-Control and Surrogate-Control to Cache-Control.
  */
 export const gateRules = (routes: readonly Route[]): string => `
-  http-request set-var(txn.token) ${gateField('token', `var(txn.${hasPaths(routes) ? 'owner' : 'app'}),concat(!,txn.app),map(${PROCESS_MAP}),set-var(txn.gate)`)} if !inside
+  http-request set-var(txn.token) ${lookUp(routes, SIGNS.token)} if !inside
   acl gated var(txn.token) -m found
-  acl admitted var(txn.in) -m found
-  http-request del-header Authorization if gated { http_auth_pass,sha2(256),hex,set-var(txn.given) -m found } { ${gateField('hash')},secure_memcmp(txn.given) -m bool }
-  http-request set-var(txn.in) str(cookie) if gated { req.cook(),secure_memcmp(txn.token) -m bool }
-  http-request set-var(txn.in) str(new) if gated !admitted { var(txn.given),secure_memcmp(txn.token) -m bool }
-${openRules(routes).join('\n')}
-  http-request allow if ${IS_STOPPED}
-  # With noindex, a search engine might drop a site that is only closed for the night.
-  http-after-response set-header X-Robots-Tag noindex if gated !{ status 503 }
-  http-after-response set-header Cache-Control "private, no-cache" if gated !{ res.hdr(cache-control) -i -m str no-store }
-  # CDNs prefer these to Cache-Control.
-  http-after-response del-header cdn-cache-control -m end if gated
+  acl has_cookie req.cook(),secure_memcmp(txn.token) -m bool
+  acl has_password http_auth_pass,secure_memcmp(txn.token),set-var(txn.entered) -m bool
+${stopStrangers(routes)}
+${whileClosed(routes)}
+  http-request del-header Authorization if gated { http_auth_pass,secure_memcmp(txn.token) -m bool }
+  http-after-response add-header X-Robots-Tag noindex if gated
+  http-after-response del-header cache-control -m end if gated
   http-after-response del-header surrogate-control if gated
-  acl entered var(txn.in) -m str new
-  http-after-response set-var-fmt(txn.secure) "; Secure" if entered { var(txn.forwardedProto) -m str https }
-${setCookie('', 'entered')}
-${setCookie(`; Domain=%[${gateField('cookieDomain')}]`, `entered !{ ${gateField('cookieDomain')} -m str -- ${NONE} }`)}`;
+  http-after-response add-header Cache-Control "private, no-store" if gated
+${setCookie(routes, '', '')}
+${setCookie(routes, `; Domain=%[${detail(routes, 'cookieDomain')}]`, `!{ ${detail(routes, 'cookieDomain')} -m str -- ${NONE} }`)}`;
+
+/** It precedes the choice of the app's own backend. A stopped request has no entry, and meets no condition of the other backends. */
+export const CHOOSE_GATE = '  use_backend gate if gated !{ var(txn.entry) -m found }';
 
 const closedPage = (content: string, condition: string): string =>
   `  http-request return status 503 content-type "text/html; charset=utf-8" ${content} hdr retry-after ${RETRY_SECONDS} hdr cache-control no-store if ${condition}`;
 
-const TOKEN_OF_ORIGIN = gateField(
-  'token',
-  `req.hdr(origin),field(3,/),host_only,map(${HOST_MAP}),set-var(txn.from),concat(!,txn.from),map(${PROCESS_MAP})`,
-);
+const TOKEN_OF_ORIGIN = `req.hdr(origin),field(3,/),host_only,map(${HOST_MAP}),set-var(txn.from),concat(${SIGNS.token},txn.from),map(${PROCESS_MAP})`;
 const echo = (from: string, to: string): string => `hdr access-control-allow-${to} %[req.fhdr(${from})]`;
 
 /** It has no servers, so nothing that comes here reaches an app. */
 export const gateBackend = (routes: readonly Route[]): string => `backend gate
   acl link path ${OWNER_PATH}
-  http-request set-var(txn.in) str(new) if link { url_param(key),secure_memcmp(txn.token) -m bool }
+  http-request set-var(txn.entered) url_param(key),secure_memcmp(txn.token) if link
   http-request return status 303 hdr location / hdr cache-control no-store if link
   # A browser sends no cookie with a preflight. The request that follows needs one, and the app decides who may read its answer.
   http-request return status 204 ${echo('origin', 'origin')} ${echo('access-control-request-method', 'methods')} ${echo('access-control-request-headers', 'headers')} hdr access-control-allow-credentials true if METH_OPTIONS { req.hdr(access-control-request-method) -m found } { ${TOKEN_OF_ORIGIN},secure_memcmp(txn.token) -m bool }
   # The dashboard asks whether the app is up, and takes each 5xx for an outage.
   acl probe req.fhdr(user-agent) -m str ${PROBE_AGENT}
   ${reply(503, 'The app has no running process.')} if probe !{ str(app.),concat(,txn.app),nbsrv gt 0 }
-  acl open ${gateField('closedBy')} -m str -- ${NONE}
+  http-request set-var(txn.closedBy) ${detail(routes, 'closedBy')}
+  acl open var(txn.closedBy) -m str -- ${NONE}
+  # This leaves out noindex, with which a search engine might drop a site that is only closed for the night.
+  http-request unset-var(txn.token) if !open
   ${reply(403, 'This site is closed for maintenance.')} if probe !open
 ${listPages(routes)
-  .map(({ app }) => closedPage(`file ${pageFile(app)}`, `{ ${gateField('closedBy')} -m str ${app} }`))
+  .map(({ app }) => closedPage(`file ${pageFile(app)}`, `{ var(txn.closedBy) -m str ${app} }`))
   .join('\n')}
 ${closedPage(`string "${DEFAULT_PAGE}"`, '!open')}
   ${reply(401, 'This site needs a password. The user name does not matter.')} hdr www-authenticate 'Basic realm="Enter the password, with any user name"'`;

@@ -13,7 +13,7 @@ export const gateOf = ({ modes }: Pick<AppRecord, 'modes'>): Gate | undefined =>
     : undefined;
 
 /** The value of the cookie that lets a request through. In a closed site, the password is not enough. */
-export const tokenOf = (gate: Gate | undefined): string | undefined => gate?.maintenance?.key ?? gate?.password?.hash;
+export const tokenOf = (gate: Gate | undefined): string | undefined => gate?.maintenance?.key ?? gate?.password?.text;
 
 export const newKey = (): string => randomBytes(16).toString('hex').toUpperCase();
 

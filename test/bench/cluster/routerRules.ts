@@ -4,7 +4,6 @@
  */
 
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
@@ -91,7 +90,7 @@ async function visit(port: number, requests: number, headers = ''): Promise<void
 let lastPort = 8_000;
 
 /** Health checks are left out, because their number depends on the time that a run takes. */
-async function start(config: string, launcher: (port: number) => string[] = () => []) {
+async function start(config: string, launcher: (port: number) => string[] = () => [], headers = '') {
   const port = ++lastPort;
   const own = config
     .replace(/bind :\d+/, `bind :${port}`)
@@ -100,14 +99,18 @@ async function start(config: string, launcher: (port: number) => string[] = () =
   writeFileSync(`${router.root}/run/${port}.cfg`, `${own}\n`);
   const child = router.start(...launcher(port), 'haproxy', '-db', '-f', `/run/${port}.cfg`);
   child.stderr.resume();
-  await eventually(() => visit(port, 30));
+  await eventually(() => visit(port, 30, headers));
   return { port, child };
 }
 
 async function countInstructions(config: string, headers = ''): Promise<number> {
-  const { port, child } = await start(config, (name) => [...VALGRIND, `--callgrind-out-file=/run/counts/${name}`]);
+  const { port, child } = await start(
+    config,
+    (name) => [...VALGRIND, `--callgrind-out-file=/run/counts/${name}`],
+    headers,
+  );
   await visit(port, COUNTED_REQUESTS, headers);
-  await visit(port, 1);
+  await visit(port, 1, headers);
   child.kill('SIGKILL');
   const dumps = readdirSync(`${router.root}/run/counts`).filter((name) => name.startsWith(`${port}.`));
   const last = readFileSync(`${router.root}/run/counts/${port}.${dumps.length}`, 'utf8');
@@ -160,18 +163,26 @@ rows.push({ name: 'a cluster with a path', value: withPath - all, unit: 'instruc
 const loggedIn = await countInstructions(ours, `Cookie: deis-process-shop=${processes[0]?.server.id}\r\n`);
 rows.push({ name: "the router's cookie", value: loggedIn - all, unit: 'instructions more' });
 
-const withoutGates = await countInstructions((await configOf({})).replace(gateRules([]), '').replace(CHOOSE_GATE, ''));
-assert.ok(withoutGates < all);
-const hash = createHash('sha256').update(PASSWORD).digest('hex').toUpperCase();
-const withPassword = await configOf({}, [], { password: { hash, open: ['/webhooks'] } });
-const cookie = `Cookie: deis-pass-shop=${hash}\r\n`;
-const GATES = [
-  ['an app without a password', all, 1.05],
-  ['a password, with its cookie', await countInstructions(withPassword, cookie), 1.15],
-  ['a password that the browser also repeats', await countInstructions(withPassword, cookie + LOGIN), 1.15],
-] as const;
-for (const [name, count, limit] of GATES)
-  rows.push({ name: `${name}, against a router without those rules`, value: count / withoutGates, unit: '', limit });
+const withoutGates = ours.replace(gateRules([]), '').replace(CHOOSE_GATE, '');
+assert.ok(!withoutGates.includes('gated'));
+const cookie = `Cookie: deis-pass-shop=${PASSWORD}\r\n`;
+const gate = { password: { text: PASSWORD, open: ['/webhooks'] } };
+for (const [name, own, headers, limit] of [
+  ['an app without a password', undefined, '', 1.05],
+  ['a password, with its cookie', gate, cookie, 1.15],
+  ['a password that the browser also repeats', gate, cookie + LOGIN, 1.15],
+] as const) {
+  const count = await countInstructions(await configOf({}, [], own), headers);
+  const before = await countInstructions(withoutGates, headers);
+  const note = `${count} and ${before} instructions`;
+  rows.push({
+    name: `${name}, against the same GET without those rules`,
+    value: count / before,
+    unit: '',
+    limit,
+    note,
+  });
+}
 
 // The routers end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

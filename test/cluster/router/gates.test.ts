@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { Agent } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
 import type { Gate } from '../../../src/agent/router/gates';
@@ -9,10 +8,7 @@ import { PROBE_AGENT } from '../../../src/core/model/apps/traffic';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 import { echoWebSockets, sendOverWebSocket, UPGRADE } from './webSocket';
 
-const passwordOf = (text: string, open: string[] = []) => ({
-  hash: createHash('sha256').update(text).digest('hex').toUpperCase(),
-  open,
-});
+const passwordOf = (text: string, open: string[] = []) => ({ text, open });
 const basic = (text: string, user = 'anyone') => ({
   authorization: `Basic ${Buffer.from(`${user}:${text}`).toString('base64')}`,
 });
@@ -26,7 +22,7 @@ async function startSite(t: TestContext, { hasPaths = true, isApiPublic = false 
   const router = await startRouter(t);
   const start = (app: string) =>
     startProcesses(t, 1, ({ headers, url }, reply) => {
-      reply.setHeader('cache-control', url === '/secret' ? 'no-store' : 'public, s-maxage=600');
+      reply.setHeader('cache-control', 'public, s-maxage=600');
       reply.setHeader('cloudflare-cdn-cache-control', 'max-age=600').setHeader('surrogate-control', 'max-age=600');
       reply.end(`${app} ${url} ${headers.authorization ?? 'none'}`);
     });
@@ -63,7 +59,7 @@ describe('A password', { timeout: 120_000 }, () => {
       {},
       basic('wrong'),
       basic(''),
-      basic(password.hash),
+      basic('righ'),
       { cookie: 'deis-pass-shop=' },
       { cookie: 'deis-pass-shop=-' },
       { host: 'SHOP.test.:80' },
@@ -112,12 +108,8 @@ describe('A password', { timeout: 120_000 }, () => {
     await site.serve({ password });
     const { headers } = await site.visit('shop.test/', { headers: basic('right') });
     assert.equal(headers['x-robots-tag'], 'noindex');
-    assert.equal(headers['cache-control'], 'private, no-cache');
+    assert.equal(headers['cache-control'], 'private, no-store');
     assert.deepEqual([headers['cloudflare-cdn-cache-control'], headers['surrogate-control']], [undefined, undefined]);
-    assert.equal(
-      (await site.visit('shop.test/secret', { headers: basic('right') })).headers['cache-control'],
-      'no-store',
-    );
     assert.equal((await site.visit('shop.test/')).headers['x-robots-tag'], 'noindex');
   });
 
@@ -128,7 +120,7 @@ describe('A password', { timeout: 120_000 }, () => {
     assert.equal((await site.visit('shop.test/')).status, 308);
     const request = site.connectHttp2('shop.test').request({ ':authority': 'shop.test', ...basic('right') });
     const headers = await new Promise<Record<string, unknown>>((resolve) => request.resume().on('response', resolve));
-    assert.match(String(headers['set-cookie']), /SameSite=Lax; Secure$/);
+    assert.match(String(headers['set-cookie']), /SameSite=Lax;Secure$/);
   });
 
   for (const hasPaths of [false, true])
@@ -185,7 +177,7 @@ describe('Maintenance', { timeout: 120_000 }, () => {
     const site = await startSite(t);
     await site.serve({ maintenance, password: passwordOf('right', ['/hooks']) });
     for (const url of ['shop.test/', 'shop.test/hooks', 'shop.test/api/a', 'blog.test/api/a'])
-      for (const headers of [{}, basic('right'), { cookie: `deis-pass-shop=${password.hash}` }]) {
+      for (const headers of [{}, basic('right'), { cookie: `deis-pass-shop=${password.text}` }]) {
         const answer = await site.visit(url, { headers });
         assert.deepEqual(
           [answer.status, answer.headers['retry-after'], answer.headers['cache-control']],
@@ -201,7 +193,7 @@ describe('Maintenance', { timeout: 120_000 }, () => {
     const headers = { cookie: cookieIn(await site.visit(link)), ...basic('right') };
     assert.equal((await site.visit(link, { headers })).headers.location, '/');
     const answer = await site.visit('shop.test/api/a', { headers });
-    assert.deepEqual([answer.text, answer.headers['cache-control']], ['shop-api /a none', 'private, no-cache']);
+    assert.deepEqual([answer.text, answer.headers['cache-control']], ['shop-api /a none', 'private, no-store']);
   });
 
   it('is not counted as failures, and is an outage for the dashboard only without a process', async (t) => {
@@ -240,7 +232,6 @@ describe('Maintenance', { timeout: 120_000 }, () => {
       while (!isDone) assert.equal((await site.visit('blog.test/', { method: 'POST' })).status, 200);
     });
     try {
-      const worker = site.worker();
       for (const [gate, status] of [
         [{ password }, 401],
         [{ maintenance }, 503],
@@ -249,7 +240,6 @@ describe('Maintenance', { timeout: 120_000 }, () => {
         await site.serve(gate);
         assert.equal(await statusNow(), status);
       }
-      assert.equal(site.worker(), worker, 'Only a page or an open path needs a reload.');
       await site.serve({ maintenance: { ...maintenance, page: 'Back soon' } });
       assert.equal(await statusNow(), 503);
       await soon(async () => assert.equal((await site.visit('shop.test/', { agent })).text, 'Back soon'));

@@ -69,7 +69,7 @@ describe('An agent that starts', () => {
 
   it('keeps an app closed whose gate it has missed, until it has the records', async (test) => {
     const { cluster, own, second, tokens } = await startAgent(test, { hasRouter: false });
-    const modes = { password: { hash: 'A'.repeat(64), open: [] }, gateChangedAt: Date.now() + 1 };
+    const modes = { password: { text: 'a'.repeat(23), open: [] }, gateChangedAt: Date.now() + 1 };
     let rejoin = (): void => undefined;
     const hasJoined = new Promise<void>((resolve) => (rejoin = resolve));
     const frozen = cluster.on(own, ({ view }) => view.whileFrozen(() => hasJoined));
@@ -77,12 +77,12 @@ describe('An agent that starts', () => {
     second.report = { containers: [WEB], gates: listGates([app]) };
     second.isStalled = false;
     await cluster.pass(5);
-    assert.ok(tokens.length > 0 && tokens.every((token) => token !== undefined && token !== modes.password.hash));
+    assert.ok(tokens.length > 0 && tokens.every((token) => token !== undefined && token !== modes.password.text));
 
     rejoin();
     await frozen;
     await cluster.pass(5);
-    assert.equal(tokens.at(-1), modes.password.hash);
+    assert.equal(tokens.at(-1), modes.password.text);
   });
 
   it('has no such route after a reboot', async (test) => {

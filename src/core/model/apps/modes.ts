@@ -29,7 +29,7 @@ export interface ModeChanges {
 export interface ChangedModes {
   /** The apps of the site. */
   readonly apps: readonly string[];
-  /** Present if it was generated now. The cluster keeps only its hash. */
+  /** Present if it was generated now. */
   readonly password?: string | undefined;
   /** They let the owner into the closed site, one for each address. */
   readonly links: readonly string[];

@@ -21,10 +21,14 @@ const Store = v.looseObject({
   /** The last app that was destroyed under this name was paused after a restore, so it was a rehearsal. */
   wasPaused: v.optional(v.boolean()),
   members: v.array(Address),
-  /** New with each election by the agents. The servers and Sentinels of different generations can't log in to each other. */
+  /** Rises with each election. Absent while Sentinels decide, which they do until every node has an agent that knows terms. */
+  term: v.optional(v.number()),
+  /** New with each election by the agents. The servers of different generations can't log in to each other. */
   generation: Word,
-  /** The generation's first primary. `runId` names its process, because a later one may have other data. */
+  /** Absent during an election. `runId` names the primary's process, because a later one may have other data. */
   elected: v.optional(v.looseObject({ address: Address, runId: v.string() })),
+  /** The members that have not had a copy yet, each with the term that added it. */
+  newcomers: v.optional(v.record(v.string(), v.number())),
 });
 export type Store = v.InferOutput<typeof Store>;
 
@@ -42,11 +46,29 @@ export const updateRedis = (edit: (record: RedisRecord) => RedisRecord): Promise
 export const updateStore = (id: string, edit: (store: Store) => Store): Promise<RedisRecord> =>
   updateRedis((record) => ({ ...record, stores: record.stores.map((each) => (each.id === id ? edit(each) : each)) }));
 
+/** What a server has, read after it has entered `generation`. */
+const Vote = v.object({
+  generation: v.string(),
+  runId: v.string(),
+  /** Absent: it has no data. The stamps from the time of Sentinels have the term 0. */
+  stamp: v.optional(v.object({ term: v.number(), count: v.number() })),
+  /** How far it has got in the stream of writes since its start. */
+  offset: v.number(),
+  /** It has caught up since its start, so it has every write that it has ever confirmed. */
+  isWitness: v.boolean(),
+  canWrite: v.boolean(),
+  /** It is the primary, and a replica is getting all its data. */
+  isCopying: v.boolean(),
+});
+export type Vote = v.InferOutput<typeof Vote>;
+
 const RedisCopy = v.object({
-  /** Absent until the node's server has loaded its data. `stamp` grows with the data, and is 0 for a copy that has none. */
+  /** Absent until the node's server has loaded its data and entered the term. */
+  vote: v.optional(Vote),
+  /** Takes the place of `vote` while Sentinels decide. `stamp` grows with the data, and is 0 for a copy that has none. */
   own: v.optional(v.object({ generation: v.string(), runId: v.string(), stamp: v.number(), isPrimary: v.boolean() })),
   /** What answers through the node's proxy. */
-  served: v.optional(v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number() })),
+  served: v.optional(v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number(), term: v.optional(v.number()) })),
   problem: v.optional(v.string()),
 });
 export type RedisCopy = v.InferOutput<typeof RedisCopy>;

@@ -1,5 +1,5 @@
 /** As much of Redis' protocol as the agent needs. */
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { SECOND } from '../system/timing';
 
 const ANSWER_MS = 2 * SECOND;
@@ -67,6 +67,50 @@ export async function mustSend(login: Login, ...commands: Command[]): Promise<Re
   if (failure !== undefined) throw failure;
   return replies;
 }
+
+/** A connection that stays open, and waits for answers as long as they take. */
+export class Connection {
+  /** Resolves when it has ended. */
+  readonly closed: Promise<unknown>;
+  readonly #socket: Socket;
+  readonly #waiting: ((reply: Reply) => void)[] = [];
+
+  constructor({ host, port }: Pick<Login, 'host' | 'port'>) {
+    let text = '';
+    let failure = new Error('Redis has closed the connection.');
+    this.#socket = connect({ host, port, noDelay: true }).setEncoding('latin1');
+    this.#socket.on('error', (error) => (failure = error));
+    this.#socket.on('data', (chunk: string) => {
+      text += chunk;
+      for (let next = parse(text, 0); next !== undefined; next = parse(text, 0)) {
+        text = text.slice(next.end);
+        this.#waiting.shift()?.(next.reply);
+      }
+    });
+    this.closed = new Promise((resolve) => this.#socket.on('close', resolve));
+    this.#socket.on('close', () => {
+      for (const answer of this.#waiting.splice(0)) answer(failure);
+    });
+  }
+
+  /** Rejects if a command fails. */
+  async ask(...commands: Command[]): Promise<Reply[]> {
+    if (this.#socket.destroyed) throw new Error('Redis has closed the connection.');
+    this.#socket.write(commands.map(encode).join(''));
+    const replies = await Promise.all(commands.map(() => new Promise<Reply>((answer) => this.#waiting.push(answer))));
+    const failure = replies.find((reply) => reply instanceof Error);
+    if (failure !== undefined) throw failure;
+    return replies;
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+}
+
+/** The value in an answer to CONFIG GET with one name. */
+export const settingOf = (reply: Reply | undefined): string | undefined =>
+  Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : undefined;
 
 /** The fields of an answer to INFO. */
 export const fieldsOf = (info: Reply | undefined): ReadonlyMap<string, string> =>

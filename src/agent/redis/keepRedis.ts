@@ -3,13 +3,15 @@ import { existsSync } from 'node:fs';
 import { findRedisShortage } from '../../core/model/data/redis';
 import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
-import { newId } from '../cluster/recordStore';
-import { updateStore, type RedisReport, type Store } from '../cluster/redisRecord';
+import { updateRedis, type RedisCopy, type RedisReport, type Store } from '../cluster/redisRecord';
 import { messageOf } from '../errors';
-import { Durations, log, MINUTE, repeat, SECOND, sleep } from '../system/timing';
+import { MINUTE, repeat, SECOND, sleep, type Changes } from '../system/timing';
+import { decide } from './decide';
 import { installRedis, isInstalled } from './install';
-import { OwnCopy, type Departure } from './ownCopy';
-import { planElection, planStore } from './plan';
+import { OwnCopy } from './ownCopy';
+import { OwnParts } from './ownParts';
+import { SentinelCopy, type Departure } from './sentinelCopy';
+import { planElection } from './sentinelPlan';
 import { describeRedis, readNodes } from './status';
 import { deleteData, listPrepared, removeUnits } from './units';
 
@@ -24,17 +26,33 @@ function readDeparture(agent: Agent, store: Store): Departure | undefined {
   };
 }
 
+/** A read may come from a leader that has been replaced. Swarm accepts a write only to the latest version, also one that changes nothing. */
+async function isLatest({ view }: Agent, { generation }: Store): Promise<boolean> {
+  const isNamed = ({ stores }: { stores: Store[] }): boolean => stores.some((each) => each.generation === generation);
+  return view.hasQuorum && isNamed(await updateRedis((record) => (isNamed(record) ? { ...record } : record)));
+}
+
+function openCopy(agent: Agent, applyFirewall: () => Promise<void>): (store: Store) => Promise<RedisCopy> {
+  const parts = new OwnParts(agent.address, applyFirewall);
+  const copy = new OwnCopy(agent.address, parts, (store) => isLatest(agent, store));
+  const withSentinel = new SentinelCopy(agent.address, parts);
+  return (store) => (store.term === undefined ? withSentinel.run(store, readDeparture(agent, store)) : copy.run(store));
+}
+
+/** What an election waits for. The other nodes are told at once when it changes. */
+const newsOf = ({ vote, served }: RedisCopy = {}): string => [vote?.generation, vote?.runId, served?.term].join();
+
 function followRecord(agent: Agent, report: RedisReport, applyFirewall: () => Promise<void>): () => Promise<void> {
-  const copies = new Map<string, OwnCopy>();
+  const copies = new Map<string, (store: Store) => Promise<RedisCopy>>();
   const running = new Set<string>();
   const run = async (store: Store): Promise<void> => {
-    const copy = copies.get(store.id) ?? new OwnCopy(agent.address, applyFirewall);
-    copies.set(store.id, copy);
+    const keepCopy = copies.get(store.id) ?? openCopy(agent, applyFirewall);
+    copies.set(store.id, keepCopy);
     running.add(store.id);
-    const seen = await copy
-      .run(store, readDeparture(agent, store))
-      .catch((error: unknown) => ({ problem: messageOf(error) }));
+    const seen = await keepCopy(store).catch((error: unknown) => ({ problem: messageOf(error) }));
+    const isNews = newsOf(seen) !== newsOf(report.copies[store.id]);
     report.copies = { ...report.copies, [store.id]: seen };
+    if (isNews) agent.news.announce();
     running.delete(store.id);
   };
   return async () => {
@@ -53,34 +71,8 @@ function followRecord(agent: Agent, report: RedisReport, applyFirewall: () => Pr
   };
 }
 
-/** Every node keeps the times, so that a new leader need not start them again. */
-function lead(agent: Agent): () => Promise<void> {
-  const lasting = new Durations();
-  return async () => {
-    const nodes = readNodes(agent);
-    const plans = (agent.view.known.state.redis?.stores ?? []).flatMap((store) =>
-      planStore(store, nodes).map((plan) => {
-        const key = [store.generation, ...store.members, plan.reason].join();
-        return { ...plan, store, key };
-      }),
-    );
-    const keys = plans.map(({ key }) => key);
-    lasting.longerThan(0, keys);
-    const due = plans.find(({ key, afterMs }) => lasting.longerThan(afterMs, keys).includes(key));
-    if (due === undefined || !agent.view.isLeader) return;
-    const { store, change, reason } = due;
-    const what = 'elected' in change ? `primary ${change.elected?.address ?? ''}` : 'new members';
-    log(`The Redis of ${store.app} gets ${what}, because ${reason}.`);
-    await updateStore(store.id, (current) =>
-      current.generation === store.generation && current.members.join() === store.members.join()
-        ? { ...current, ...change, ...('elected' in change && { generation: newId() }) }
-        : current,
-    );
-    await agent.view.refresh();
-  };
-}
-
-export function keepRedis(agent: Agent, applyFirewall: () => Promise<void>): void {
+/** `hints` announces a change of the records or of a node's report. */
+export function keepRedis(agent: Agent, hints: Changes, applyFirewall: () => Promise<void>): void {
   const report: RedisReport = { isInstalled: false, copies: {} };
   // A node that joins later installs the package by itself.
   repeat('Redis package', SECOND, async () => {
@@ -91,6 +83,6 @@ export function keepRedis(agent: Agent, applyFirewall: () => Promise<void>): voi
     report.isInstalled = report.problem === undefined;
     await sleep(report.isInstalled ? 5 * SECOND : MINUTE);
   });
-  repeat('Redis', SECOND, followRecord(agent, report, applyFirewall));
-  repeat('Redis leader', SECOND, lead(agent));
+  repeat('Redis', SECOND, followRecord(agent, report, applyFirewall), hints);
+  repeat('Redis elections', SECOND, decide(agent), hints);
 }

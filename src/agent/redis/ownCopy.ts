@@ -1,196 +1,106 @@
-/** Runs this node's server, Sentinel and proxy of one Redis. */
-import { existsSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
-import { isIPv4 } from 'node:net';
+/** This node's part in the elections of one Redis. `plan.ts` explains them. */
 import type { RedisCopy, Store } from '../cluster/redisRecord';
-import { readIfPresent } from '../system/files';
-import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import { send, fieldsOf, mustSend, type Command, type Login } from './client';
-import { LogRepair } from './logRepair';
-import { dataBytesOf, trimCache } from './memory';
-import {
-  folderOf,
-  isSentinelCurrent,
-  liveSettings,
-  logFolderOf,
-  loginOf,
-  NO_PRIMARY,
-  OWN_DATABASE,
-  peerPasswordOf,
-  portOf,
-  proxySettings,
-  sentinelSettings,
-  serverSettings,
-  SILENT_SECONDS,
-  STAMP,
-} from './settings';
-import { control, fileOf, PARTS, prepareUnits, unitOf, writeSettings } from './units';
-import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
+import { log } from '../system/timing';
+import { mustSend, type Command } from './client';
+import { readServed, type OwnParts, type Server } from './ownParts';
+import { liveSettings, loginOf, NO_PRIMARY, peerPasswordOf, portOf, proxySettings, termOf } from './settings';
+import { removeSentinel } from './units';
 
-/** Longer than a failover takes. */
-const CANDIDATE_MS = 30 * SECOND;
+/** Only Sentinels read the priority. It is a mark that outlasts the agent's process, and ends with the server's. */
+const BECOME_WITNESS = ['CONFIG', 'SET', 'replica-priority', 100];
+/** The relay then asks the server anew what it is. */
+const CLOSE_CLIENTS = ['CLIENT', 'KILL', 'TYPE', 'normal'];
 
-async function readServed(store: Store): Promise<RedisCopy['served']> {
-  const [info, bind] = await send(loginOf(store), ['INFO', 'replication', 'memory'], ['CONFIG', 'GET', 'bind']);
-  const fields = fieldsOf(info);
-  const primary = Array.isArray(bind) ? bind[1] : undefined;
-  if (fields.get('role') !== 'master' || typeof primary !== 'string' || !isIPv4(primary)) return undefined;
-  const replicas = [...fields.values()].flatMap((value) => {
-    const [, address = '', lag] = /^ip=([\d.]+),.*state=online,.*lag=(\d+)/.exec(value) ?? [];
-    return store.members.includes(address) && Number(lag) <= SILENT_SECONDS ? address : [];
-  });
-  return { primary, replicas: [...new Set(replicas)], usedBytes: dataBytesOf(fields) };
-}
-
-/** Present while the node is being drained. */
-export interface Departure {
-  /** Enough current copies remain for writes. */
-  readonly isSpare: boolean;
-  /** The other nodes get a primary without this one, even if their Sentinels find none. */
-  readonly canOthersElect: boolean;
-}
-
-export class OwnCopy {
-  readonly #silent = new Durations();
-  readonly #behind = new Durations();
-  readonly #logRepair = new LogRepair();
-  /** The run id of the first process that was seen loading since the server last worked. */
-  #firstLoader: string | undefined;
-  #preparedFor: number | undefined;
-  #applied = '';
-  #started = { parts: '', at: 0 };
-
-  constructor(
-    private readonly address: string,
-    private readonly applyFirewall: () => Promise<void>,
-  ) {}
-
-  async run(store: Store, departure: Departure | undefined): Promise<RedisCopy> {
-    await this.#keepUnits(store);
-    const served = await readServed(store).catch(reportIfUnexpected);
-    // A server that has handed over returns only when it has a successor, so it can't get in the way of the failover.
-    const staysDown = departure?.canOthersElect === true && (served?.primary ?? this.address) === this.address;
-    await this.#start(store, staysDown);
-    const state = await this.#keepServer(store, served?.primary, departure !== undefined);
-    await this.#keepSentinel(store);
-    if (departure?.isSpare === true && served?.primary === this.address && state.own?.isPrimary === true) {
-      log(`Handing the Redis of ${store.app} over to another node.`);
-      this.#started.parts = '';
-      // It first waits for its replicas, so no write is lost.
-      await control('stop', store.id, 'server');
-    }
-    return { ...(staysDown && state.own === undefined ? {} : state), served };
-  }
-
-  async #keepUnits(store: Store): Promise<void> {
-    if (this.#preparedFor !== store.memoryMb) {
-      await prepareUnits(store);
-      await this.applyFirewall();
-      this.#preparedFor = store.memoryMb;
-    }
-    await writeSettings(store, 'server', serverSettings(store, this.address));
-    // After a reload, HAProxy would no longer cut the older sessions of a former primary.
-    if (await writeSettings(store, 'proxy', proxySettings(store))) await control('restart', store.id, 'proxy');
-  }
-
-  async #start(store: Store, withoutServer: boolean): Promise<void> {
-    const parts = PARTS.filter((part) => existsSync(fileOf(store, part)) && !(withoutServer && part === 'server'));
-    if (parts.join() === this.#started.parts && now() - this.#started.at < 30 * SECOND) return;
-    this.#started = { parts: parts.join(), at: now() };
-    await control('start', store.id, ...parts);
-  }
-
-  async #keepSentinel(store: Store): Promise<void> {
-    const read = async (): Promise<string> => (await readIfPresent(fileOf(store, 'sentinel'))) ?? '';
-    if (store.elected === undefined || isSentinelCurrent(await read(), store, this.address)) return;
-    await control('stop', store.id, 'sentinel');
-    await writeSettings(store, 'sentinel', sentinelSettings(store, this.address, await read()));
-    await control('start', store.id, 'sentinel');
-  }
-
-  async #keepServer(store: Store, primary: string | undefined, isLeaving: boolean): Promise<RedisCopy> {
-    const login = loginOf(store, this.address);
-    const [info, auth, , stored] = await send(
-      login,
-      ['INFO', 'server', 'replication', 'persistence', 'memory'],
-      ['CONFIG', 'GET', 'primaryauth'],
-      ['SELECT', OWN_DATABASE],
-      ['GETRANGE', STAMP, 0, 14],
-    ).catch(fallBackTo([]));
-    const fields = fieldsOf(info);
-    const runId = fields.get('run_id');
-    const isSilent = runId === undefined || !Array.isArray(auth);
-    const isLoading = fields.get('loading') !== '0';
-    if (!isSilent) this.#firstLoader = isLoading ? (this.#firstLoader ?? runId) : undefined;
-    // A server with a damaged log answers while it loads, then exits and is started again. So only its first load counts as an answer.
-    const isStuck = isSilent || (isLoading && runId !== this.#firstLoader);
-    if (this.#silent.longerThan(MINUTE, isStuck ? ['server'] : []).length > 0) await this.#revive(store, primary);
-    if (isSilent) return { problem: `${unitOf(store.id, 'server')} does not answer. See its journal.` };
-    if (isLoading) return {};
-
-    const settings = Object.entries(liveSettings(store)).flat();
-    if (this.#applied !== [runId, ...settings].join()) await mustSend(login, ['CONFIG', 'SET', ...settings]);
-    this.#applied = [runId, ...settings].join();
-    if (auth[1] !== peerPasswordOf(store)) {
-      await mustSend(login, ...enterGeneration(store, runId));
-      return {};
-    }
-
-    const isPrimary = fields.get('role') === 'master';
-    const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
-    if (fields.get('master_port') === `${NO_PRIMARY[1]}` && primary !== undefined && primary !== this.address)
-      await mustSend(login, ['REPLICAOF', primary, portOf(store, 'server')]);
-    // Without replicas, a primary refuses the writes of a trim.
-    if (isPrimary) await trimCache(login, store, fields).catch(reportIfUnexpected);
-    else await this.#keepCandidacy(login, fields, primary, isLeaving);
-
-    await this.#logRepair.run(store, login, fields);
-    const canWrite = ['aof_last_write_status', 'aof_last_bgrewrite_status'].every((key) => fields.get(key) === 'ok');
-    return {
-      own: { generation: store.generation, runId, stamp, isPrimary },
-      ...(!canWrite && { problem: "it can't write to the disk. Free some space there." }),
-    };
-  }
-
-  /** Sentinels would also promote a replica that has followed a cut-off primary for hours, if all the newer copies have just restarted. */
-  async #keepCandidacy(
-    login: Login,
-    fields: ReadonlyMap<string, string>,
-    primary: string | undefined,
-    isLeaving: boolean,
-  ): Promise<void> {
-    const isCurrent = fields.get('master_link_status') === 'up' && fields.get('master_host') === primary;
-    const isStale = this.#behind.longerThan(CANDIDATE_MS, isCurrent ? [] : ['replica']).length > 0;
-    const isCandidate = fields.get('slave_priority') !== '0';
-    const mayLead = !isLeaving && (isCandidate ? !isStale : isCurrent);
-    if (mayLead !== isCandidate) await mustSend(login, ['CONFIG', 'SET', 'replica-priority', mayLead ? 100 : 0]);
-  }
-
-  /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */
-  async #revive(store: Store, primary: string | undefined): Promise<void> {
-    this.#silent.longerThan(0, []);
-    this.#firstLoader = undefined;
-    log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
-    await control('kill --signal=KILL', store.id, 'server').catch(reportIfUnexpected);
-    await control('stop', store.id, 'server');
-    const files = logFolderOf(store);
-    const aside = `${folderOf(store)}/aside`;
-    if (primary !== undefined && primary !== this.address && existsSync(files)) {
-      await rm(aside, { recursive: true, force: true });
-      await rename(files, aside);
-    }
-    await control('start', store.id, 'server');
-  }
-}
-
-/** One transaction, so the password tells whether a server has entered the generation. Only the elected process becomes a primary. */
-const enterGeneration = (store: Store, runId: string): Command[] => [
+/** Afterwards the server confirms no write of an earlier term, and its data stays as it is until the new term has a primary. */
+const enterTerm = (store: Store): Command[] => [
+  // First, because a primary whose memory is full refuses a transaction.
+  ['REPLICAOF', ...NO_PRIMARY],
   ['MULTI'],
   ['ACL', 'SETUSER', 'peer', 'resetpass', `>${peerPasswordOf(store)}`],
+  ['CONFIG', 'SET', 'primaryauth', peerPasswordOf(store), ...Object.entries(liveSettings(store)).flat()],
+  ['REPLICAOF', ...NO_PRIMARY],
   ['CLIENT', 'KILL', 'USER', 'peer'],
-  // A Sentinel that has come too early keeps its connection, and never repeats the login.
-  ['CLIENT', 'KILL', 'USER', 'default'],
-  ['CONFIG', 'SET', 'primaryauth', peerPasswordOf(store), 'replica-priority', 0],
-  ['REPLICAOF', ...(store.elected?.runId === runId ? ['NO', 'ONE'] : NO_PRIMARY)],
+  ['CLIENT', 'KILL', 'TYPE', 'pubsub'],
+  CLOSE_CLIENTS,
   ['EXEC'],
 ];
+
+export class OwnCopy {
+  #served: RedisCopy['served'];
+
+  /** `isLatest` proves with a write to the record that no later election has begun. */
+  constructor(
+    private readonly address: string,
+    private readonly parts: OwnParts,
+    private readonly isLatest: (store: Store) => Promise<boolean>,
+  ) {}
+
+  async run(store: Store): Promise<RedisCopy> {
+    await this.parts.configure(store, proxySettings(store));
+    await removeSentinel(store);
+    await this.parts.start(store, ['proxy', 'relay', 'server']);
+    const [served, state] = await Promise.all([this.#readServed(store), this.#keepServer(store)]);
+    this.#served = served;
+    return { ...state, served };
+  }
+
+  /** The primary also asks its own relay, because the apps may have taken all connections of the proxies. */
+  async #readServed(store: Store): Promise<RedisCopy['served']> {
+    if (store.elected === undefined) return undefined;
+    const relay = { ...loginOf(store, this.address), port: portOf(store, 'relay') };
+    const logins = [loginOf(store), ...(store.elected.address === this.address ? [relay] : [])];
+    return (await Promise.all(logins.map((login) => readServed(store, login)))).find(Boolean);
+  }
+
+  async #keepServer(store: Store): Promise<RedisCopy> {
+    const read = () => this.parts.readServer(store, this.#served?.primary);
+    let server = await read();
+    if ('runId' in server && server.password !== peerPasswordOf(store) && (await this.#mayEnter(store, server))) {
+      await this.#command(store, server, enterTerm(store));
+      server = await read();
+    }
+    if (!('runId' in server)) return server;
+    if (server.password !== peerPasswordOf(store)) return {};
+
+    await this.#follow(store, server);
+    const { problem } = await this.parts.tendServer(store, server);
+    const { runId, stamp, fields } = server;
+    const vote = {
+      generation: store.generation,
+      runId,
+      stamp,
+      offset: Number(fields.get('master_repl_offset')) || 0,
+      isWitness: fields.get('role') === 'master' || fields.get('slave_priority') !== '0',
+      canWrite: problem === undefined,
+      isCopying: [...fields.values()].some((value) => /^ip=.*(?:state=(?!online)|offset=0,)/.test(value)),
+    };
+    return { vote, problem };
+  }
+
+  /**
+   * What this node knows of the record may be outdated, and a server must never return to a term that it has left. One that has restarted
+   * has forgotten its term. Only Recover Quorum can make an earlier term the latest again.
+   */
+  async #mayEnter(store: Store, { password }: Server): Promise<boolean> {
+    return (store.term ?? 0) > (termOf(password) ?? Infinity) || (await this.isLatest(store));
+  }
+
+  async #follow(store: Store, server: Server): Promise<void> {
+    const { elected, term = 0 } = store;
+    const { runId, fields, stamp } = server;
+    if (elected === undefined || fields.get('role') === 'master') return;
+    if (elected.address === this.address) {
+      if (elected.runId !== runId || (stamp?.term ?? 0) >= term) return;
+      await this.#command(store, server, [['MULTI'], ['REPLICAOF', 'NO', 'ONE'], BECOME_WITNESS, CLOSE_CLIENTS, ['EXEC']]);
+      log(`This node is now the primary of the Redis of ${store.app}.`);
+    } else if (fields.get('master_host') !== elected.address)
+      await this.#command(store, server, [['REPLICAOF', elected.address, portOf(store, 'server')]]);
+    else if (fields.get('master_link_status') === 'up' && fields.get('slave_priority') === '0')
+      await this.#command(store, server, [BECOME_WITNESS]);
+  }
+
+  /** Logs in with the password that was read, so that a late command fails once the server has restarted or entered another term. */
+  async #command(store: Store, { password }: Server, commands: Command[]): Promise<void> {
+    await mustSend({ ...loginOf(store, this.address), user: 'peer', password }, ...commands);
+  }
+}

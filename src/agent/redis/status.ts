@@ -6,13 +6,17 @@ import type { State } from '../cluster/state';
 import { drainedMember } from '../upkeep/placement';
 import type { NodeSeen } from './plan';
 
+/** Older agents leave the choice of a primary to Sentinels. */
+const TERMS_VERSION = 10;
+
 /** One for each node of the swarm. */
 export const readNodes = ({ view, peers }: Agent): (NodeSeen & { hostname: string })[] =>
   view.known.members
     .filter(({ address }) => address !== '')
-    .map(({ address, hostname }) => ({
+    .map(({ address, hostname, agentVersion = 0 }) => ({
       address,
       hostname,
+      knowsTerms: (peers.lastReport(address)?.agentVersion ?? agentVersion) >= TERMS_VERSION,
       isLeaving: address === drainedMember(view.known.members, view.known.state.turn)?.address,
       report: peers.answers(address) ? peers.lastReport(address)?.redis : undefined,
     }));

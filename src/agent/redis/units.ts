@@ -2,6 +2,7 @@
 import { constants, existsSync } from 'node:fs';
 import { mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
 import pLimit from 'p-limit';
+import { AGENT_PATH } from '../../protocol';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
@@ -10,8 +11,8 @@ import { mustRun, runProgram, addSystemUser } from '../system/program';
 import { log } from '../system/timing';
 import { buffersMbOf, folderOf, logFolderOf, SILENT_SECONDS } from './settings';
 
-export const PARTS = ['proxy', 'sentinel', 'server'] as const;
-type Part = (typeof PARTS)[number];
+const PARTS = ['proxy', 'relay', 'sentinel', 'server'] as const;
+export type Part = (typeof PARTS)[number];
 
 /** The name under which the program is started decides what it does. */
 export const PROGRAM = '/usr/bin/valkey-check-rdb';
@@ -30,18 +31,24 @@ export const fileOf = (store: Store, part: Part): string =>
   part === 'sentinel' ? `${folderOf(store)}/sentinel.conf` : `${REDIS_SETTINGS}/${store.id}/${part}.conf`;
 
 function unitText(store: Store, part: Part): string {
-  const valkey = `User=${userOf(store)}
-NoNewPrivileges=yes
+  const user = `User=${userOf(store)}\nNoNewPrivileges=yes`;
+  const valkey = `${user}
 ExecStart=${REDIS_SETTINGS}/${store.id}/valkey-${part} ${fileOf(store, part)}`;
   const services: Record<Part, string> = {
     server: `${valkey}
-# Long enough for the Sentinels to replace a primary first.
-RestartSec=${SILENT_SECONDS + 3}
+# Sentinels need the time to replace a primary first.
+RestartSec=${store.term === undefined ? SILENT_SECONDS + 3 : 2}
 LimitNOFILE=10240
 # maxmemory does not limit what a script allocates.
 MemoryMax=${2 * store.memoryMb + buffersMbOf(store.memoryMb) + 64}M
 MemorySwapMax=0
 OOMPolicy=continue`,
+    relay: `${user}
+ExecStart=/usr/bin/node --max-semi-space-size=1 ${AGENT_PATH} redis-relay ${fileOf(store, 'relay')}
+Environment=MALLOC_ARENA_MAX=1
+RestartSec=1
+LimitNOFILE=20480
+MemoryMax=256M`,
     sentinel: `${valkey}\nRestartSec=2\nMemorySwapMax=0\nNice=-5`,
     proxy: `ExecStartPre=-${changeAddress('add')}
 ExecStart=/usr/sbin/haproxy -db -f ${fileOf(store, 'proxy')}
@@ -137,6 +144,13 @@ export async function prepareUnits(store: Store): Promise<void> {
     if (!existsSync(link)) await symlink(PROGRAM, link);
   for (const part of PARTS) await write(unitFile(store.id, part), unitText(store, part));
   await mustRun(['systemctl', 'daemon-reload']);
+}
+
+/** Its file goes too, because a Sentinel that has one is started again. */
+export async function removeSentinel(store: Store): Promise<void> {
+  if (!existsSync(fileOf(store, 'sentinel'))) return;
+  await control('stop', store.id, 'sentinel');
+  await rm(fileOf(store, 'sentinel'));
 }
 
 /** The ids of the stores that have units on this node. */

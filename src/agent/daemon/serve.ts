@@ -161,7 +161,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
-  keepRedis(agent, () => applyFirewall(addressesOf(view.known.members)));
+  keepRedis(agent, routeHints, () => applyFirewall(addressesOf(view.known.members)));
   repeat('database connections', 2 * SECOND, () => watchConnections(agent));
   repeat('first connections', 5 * SECOND, () => noteFirstConnections(agent));
   const checks = new AppChecks(agent);

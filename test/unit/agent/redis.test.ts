@@ -4,8 +4,10 @@ import { checkValues, withDatabase, withoutReplacedValues } from '../../../src/a
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { RedisCopy, Store } from '../../../src/agent/cluster/redisRecord';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
-import { planStore, type NodeSeen } from '../../../src/agent/redis/plan';
-import { isSentinelCurrent, sentinelSettings, serverSettings } from '../../../src/agent/redis/settings';
+import type { NodeSeen } from '../../../src/agent/redis/plan';
+import { planWithSentinels } from '../../../src/agent/redis/sentinelPlan';
+import { isSentinelCurrent, sentinelSettings } from '../../../src/agent/redis/sentinelSettings';
+import { serverSettings } from '../../../src/agent/redis/settings';
 import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/data/redis';
 import { withRedisForecast } from '../../../src/core/nodes/powerForecast';
 
@@ -29,12 +31,12 @@ const nodesWith = (stamps: readonly (number | undefined)[], served?: RedisCopy['
   stamps.map((stamp, index) => {
     const own = { generation: 'second', runId: `run${index + 1}`, stamp: stamp ?? 0, isPrimary: false };
     const report = { isInstalled: true, copies: { [STORE.id]: { own, served } } };
-    return { address: at(index + 1), report: stamp === undefined ? undefined : report, isLeaving: false };
+    return { address: at(index + 1), report: stamp === undefined ? undefined : report, isLeaving: false, knowsTerms: false };
   });
-const changesFor = (nodes: NodeSeen[], store = STORE) => planStore(store, nodes).map(({ change }) => change);
+const changesFor = (nodes: NodeSeen[], store = STORE) => planWithSentinels(store, nodes).map(({ change }) => change);
 const SERVED = { primary: at(2), replicas: [], usedBytes: 0 };
 
-describe('The election of a Redis primary by the agents', () => {
+describe('The election of a Redis primary where Sentinels find none', () => {
   it('takes the newest copy, not a former primary that is empty', () => {
     assert.deepEqual(changesFor(nodesWith([0, 7, 9, 8, 1])), [{ elected: { address: at(3), runId: 'run3' } }]);
   });
@@ -66,14 +68,14 @@ describe('The election of a Redis primary by the agents', () => {
   });
 });
 
-describe('The members of a Redis', () => {
+describe('The members of a Redis with Sentinels', () => {
   it('follow those of the swarm one at a time', () => {
     assert.deepEqual(changesFor(nodesWith([9, 9, 9], SERVED)), [{ members: [1, 2, 3, 5].map(at) }]);
     assert.deepEqual(changesFor(nodesWith([9, 9, 9, 9, 9, 0, 0], SERVED)), [{ members: [...members, at(6)] }]);
   });
 
   it('shrink to the first node of Recover Quorum only after the other survivors have had time to join', () => {
-    const plans = planStore(STORE, nodesWith([3])).map(({ change, afterMs }) => [change, afterMs]);
+    const plans = planWithSentinels(STORE, nodesWith([3])).map(({ change, afterMs }) => [change, afterMs]);
     assert.deepEqual(plans, [[{ members: [at(1)] }, 60_000]]);
   });
 

@@ -5,7 +5,8 @@ import { PassThrough } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import type { Store } from '../../../src/agent/cluster/redisRecord';
 import { encode } from '../../../src/agent/redis/client';
-import { OwnCopy, type Departure } from '../../../src/agent/redis/ownCopy';
+import { OwnParts } from '../../../src/agent/redis/ownParts';
+import { SentinelCopy, type Departure } from '../../../src/agent/redis/sentinelCopy';
 import { peerPasswordOf } from '../../../src/agent/redis/settings';
 import { repeat, SECOND } from '../../../src/agent/system/timing';
 import { REDIS_HOST, REDIS_SETTINGS } from '../../../src/protocol/redis';
@@ -43,19 +44,19 @@ async function startNode(test: TestContext) {
     isRunning: () => verbs().at(-1) === 'start',
     stops: () => verbs().filter((verb) => verb === 'stop').length,
     pass: (seconds: number) => system.pass(seconds),
-    restartAgent: () => (copy = new OwnCopy(OWN, () => Promise.resolve())),
+    restartAgent: () => (copy = new SentinelCopy(OWN, new OwnParts(OWN, () => Promise.resolve()))),
   };
 
   function answer(host: string, request: string): string | undefined {
     const primary = node.stops() === 0 && node.isRunning() ? OWN : node.successor;
-    if (host === REDIS_HOST) return primary && bulk('role:master') + encode(['bind', primary]);
+    if (host === REDIS_HOST) return primary && bulk('role:master') + encode(['bind', primary]) + encode(['primaryauth', 'a']);
     if (!node.isRunning()) return undefined;
     const priority = /replica-priority\r\n\S+\r\n(\d+)/.exec(request)?.[1];
     if (priority !== undefined) node.priority = Number(priority);
     if (!request.includes('INFO')) return '+OK\r\n';
     const role = primary === OWN ? 'role:master' : `role:slave\nmaster_link_status:up\nmaster_host:${primary}`;
     const info = `run_id:${node.runId}\nloading:${Number(node.isLoading)}\nslave_priority:${node.priority}\n${role}`;
-    return `${bulk(info)}${encode(['primaryauth', peerPasswordOf(STORE)])}+OK\r\n${bulk('1')}`;
+    return `${encode(['primaryauth', peerPasswordOf(STORE)])}${bulk(info)}+OK\r\n${bulk('1')}`;
   }
   system.replace(net, 'connect', (_, { host }: { host: string }) => {
     const socket = new PassThrough();
@@ -64,7 +65,7 @@ async function startNode(test: TestContext) {
   });
   syncBuiltinESMExports();
 
-  let copy: OwnCopy;
+  let copy: SentinelCopy;
   node.restartAgent();
   system.on(machine, () => repeat('Redis', SECOND, () => copy.run(STORE, node.departure)));
   await node.pass(3);
@@ -72,7 +73,7 @@ async function startNode(test: TestContext) {
   return node;
 }
 
-describe('The primary of a Redis on a node that is being drained', () => {
+describe('The primary of a Redis with Sentinels, on a node that is being drained', () => {
   for (const seconds of [0, 20, 24, 26])
     it(`stays down until it has a successor, also ${seconds} s after its start and if the agent restarts`, async (test) => {
       const node = await startNode(test);

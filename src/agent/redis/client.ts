@@ -5,6 +5,10 @@ import { SECOND } from '../system/timing';
 const ANSWER_MS = 2 * SECOND;
 const MAX_BYTES = 2 ** 22;
 
+/** Both are usual during a failover, and the codes keep them out of the journal. */
+const closed = () => Object.assign(new Error('Redis has closed the connection.'), { code: 'ECONNRESET' });
+const silent = () => Object.assign(new Error('Redis does not answer.'), { code: 'ETIMEDOUT' });
+
 export type Reply = string | null | Error | Reply[];
 export type Command = readonly (string | number)[];
 
@@ -43,7 +47,7 @@ export interface Login {
 /** Resolves with one reply for each command, also if that is an error. Rejects if the server does not answer or refuses the login. */
 export async function send({ host, port, user, password }: Login, ...commands: Command[]): Promise<Reply[]> {
   const socket = connect({ host, port }).setEncoding('latin1');
-  socket.setTimeout(ANSWER_MS, () => socket.destroy(new Error('Redis does not answer.')));
+  socket.setTimeout(ANSWER_MS, () => socket.destroy(silent()));
   socket.write([['AUTH', user, password], ...commands].map(encode).join(''));
   const replies: Reply[] = [];
   let text = '';
@@ -57,7 +61,7 @@ export async function send({ host, port, user, password }: Login, ...commands: C
     if (replies.length > commands.length) return replies.slice(1);
     if (text.length > MAX_BYTES) break;
   }
-  throw new Error('Redis has closed the connection.');
+  throw closed();
 }
 
 /** Like `send`, but it rejects if a command fails, also inside a transaction. */
@@ -77,7 +81,7 @@ export class Connection {
 
   constructor({ host, port }: Pick<Login, 'host' | 'port'>) {
     let text = '';
-    let failure = new Error('Redis has closed the connection.');
+    let failure: Error = closed();
     this.#socket = connect({ host, port, noDelay: true }).setEncoding('latin1');
     this.#socket.on('error', (error) => (failure = error));
     this.#socket.on('data', (chunk: string) => {
@@ -95,7 +99,7 @@ export class Connection {
 
   /** Rejects if a command fails. */
   async ask(...commands: Command[]): Promise<Reply[]> {
-    if (this.#socket.destroyed) throw new Error('Redis has closed the connection.');
+    if (this.#socket.destroyed) throw closed();
     this.#socket.write(commands.map(encode).join(''));
     const replies = await Promise.all(commands.map(() => new Promise<Reply>((answer) => this.#waiting.push(answer))));
     const failure = replies.find((reply) => reply instanceof Error);

@@ -89,7 +89,8 @@ class Clients {
   }
 }
 
-async function serveTerm({ server, port }: RelaySettings, onOpen: () => void): Promise<void> {
+/** Ends when the server changes its term or role, or a barrier fails. */
+export async function serveTerm({ server, port }: RelaySettings, onOpen: () => void): Promise<void> {
   const connection = new Connection(server);
   const clients = new Clients(server);
   const options = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 10 * SECOND };

@@ -44,7 +44,7 @@ export class FakeValkey {
   }
 
   get isWitness(): boolean {
-    return this.settings.get('replica-priority') !== '0';
+    return this.follows === undefined || this.settings.get('replica-priority') !== '0';
   }
 
   admits(replica: FakeValkey): boolean {

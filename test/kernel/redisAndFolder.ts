@@ -36,6 +36,6 @@ export async function checkRedisAndFolder(t: TestContext, node: SingleNode, app:
   assert.equal(await inApp(node, app, 'cat /uploads/note'), 'stored');
   const redis = Number(await node.shell(megabytesOf('deis-redis-*')));
   const folder = Number(await node.shell(megabytesOf('deis-folder-*')));
-  t.diagnostic(`Redis has ${redis} MB with its Sentinel and proxy, and the folder has ${folder} MB.`);
+  t.diagnostic(`Redis has ${redis} MB with its relay and proxy, and the folder has ${folder} MB.`);
   assert.ok(redis > 0 && folder > 0 && redis + folder <= REDIS_AND_FOLDER_MB);
 }

@@ -14,6 +14,8 @@ export interface Outage {
   readonly others: readonly Container[];
   /** Whether the others are a majority. */
   readonly hasQuorum: boolean;
+  /** Whether Swarm's leader is among the lost nodes. */
+  readonly isLeaderLost: boolean;
 }
 
 /**

@@ -12,11 +12,7 @@ import type { Observer } from './observer';
 
 export const QUEUE = 'queue';
 const MAX_ROUNDS = 5_000;
-/**
- * How long before and after the nodes were lost a job may have been accepted and still be lost. A primary that is cut off stops after
- * at most 7 seconds, but a busy machine delays its timer.
- */
-const AT_RISK_MS = { before: 2_000, after: 9_000 };
+const MAX_PAUSE_SECONDS = { usual: 15, withoutLeader: 45 };
 
 const request = async (address: string, path: string): Promise<string> =>
   (await visitNode(address, `${QUEUE}.localhost`, path)) ?? assert.fail(`${address} did not answer ${path}.`);
@@ -35,9 +31,7 @@ export type QueueObserver = Awaited<ReturnType<typeof observeQueue>>;
 /** The app must be running. Each router gets a job every `pauseMs`. */
 export async function observeQueue(cluster: OpenCluster, pauseMs = 1_000) {
   const addresses = (await nodesOf(cluster.id)).map(({ address }) => address);
-  let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
-  /** The lost jobs that a check has accepted. They are no longer in `jobs`. */
-  let excusedCount = 0;
+  const jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
   let isStopped = false as boolean;
   void (async () => {
     for (let round = 0; round < MAX_ROUNDS && !isStopped; round++) {
@@ -75,39 +69,24 @@ export async function observeQueue(cluster: OpenCluster, pauseMs = 1_000) {
     return { lost: await findAbsent(expected), of: expected.length };
   }
 
-  async function countLost(): Promise<{ lost: number; excused: number; of: number }> {
-    const { lost, of } = await findLost();
-    return { lost: lost.length, excused: excusedCount, of: of + excusedCount };
-  }
-
-  /** Only jobs from around the given outage may be lost. */
-  async function check(outage?: { since: number; completeAt: number }, through = addresses): Promise<string> {
+  async function check(through = addresses): Promise<string> {
     await waitForJob(Date.now());
     const expected = [...jobs];
-    const isAtRisk = ({ sentAt, at }: { sentAt: number; at: number }): boolean =>
-      outage !== undefined && at > outage.since - AT_RISK_MS.before && sentAt < outage.completeAt + AT_RISK_MS.after;
-    const missing = await eventually(
-      async () => {
-        const absent = await findAbsent(expected, through);
-        assert.deepEqual(absent.filter((job) => !isAtRisk(job)).slice(0, 5), [], 'Acknowledged jobs are lost.');
-        return absent;
-      },
+    await eventually(
+      async () =>
+        assert.deepEqual((await findAbsent(expected, through)).slice(0, 5), [], 'Acknowledged jobs are lost.'),
       90_000,
       1_000,
     );
-    jobs = jobs.filter((job) => !missing.includes(job));
-    excusedCount += missing.length;
-    const span = ((missing.at(-1)?.at ?? 0) - (missing[0]?.at ?? 0)) / 1000;
-    return `${missing.length} of ${expected.length} acknowledged jobs were lost, within ${span} s.`;
+    return `All ${expected.length} acknowledged jobs have run.`;
   }
 
   const observer = {
-    promise: 'jobs are accepted again within 30 s, and only those of the last moments are lost',
-    async during({ since, completeAt, others, hasQuorum }, t) {
-      await eventually(async () => assert.ok(Date.now() > completeAt + AT_RISK_MS.after));
+    promise: 'no acknowledged job is lost, and jobs are accepted again within 15 s, or 45 s without the leader',
+    async during({ since, completeAt, others, hasQuorum, isLeaderLost }, t) {
       if (!hasQuorum) {
         await eventually(async () => assert.equal((await cluster.look()).state, 'noQuorum'), 300_000, 3_000);
-        const late = jobs.filter(({ sentAt }) => sentAt > completeAt + AT_RISK_MS.after);
+        const late = jobs.filter(({ sentAt }) => sentAt > completeAt);
         return assert.deepEqual(late, [], 'A minority has acknowledged jobs.');
       }
       const seconds = await waitForJob(
@@ -115,11 +94,12 @@ export async function observeQueue(cluster: OpenCluster, pauseMs = 1_000) {
         others.map(({ address }) => address),
       );
       t.diagnostic(`No job was accepted for ${seconds} s.`);
-      assert.ok(seconds <= 30, `No job was accepted for ${seconds} s.`);
+      const limit = isLeaderLost ? MAX_PAUSE_SECONDS.withoutLeader : MAX_PAUSE_SECONDS.usual;
+      assert.ok(seconds <= limit, `No job was accepted for ${seconds} s.`);
     },
-    async after(outage, t) {
+    async after(_, t) {
       await waitForRedis(cluster, QUEUE, undefined, 300_000);
-      t.diagnostic(await check(outage));
+      t.diagnostic(await check());
     },
     async atEnd(t) {
       t.diagnostic(await check());
@@ -127,5 +107,5 @@ export async function observeQueue(cluster: OpenCluster, pauseMs = 1_000) {
     },
     stop: () => void (isStopped = true),
   } satisfies Observer;
-  return { ...observer, ask, check, countLost, findLost, waitForJob };
+  return { ...observer, ask, check, findLost, waitForJob };
 }

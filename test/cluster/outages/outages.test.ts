@@ -94,7 +94,7 @@ async function checkAll(t: TestContext, observers: readonly Observer[], phase: '
 
 async function causeOutage(
   t: TestContext,
-  { cluster, writers, nodes }: Scene,
+  { cluster, writers, nodes, leader }: Scene,
   plan: Plan,
   observers: readonly Observer[],
 ) {
@@ -103,7 +103,8 @@ async function causeOutage(
   await Promise.all(behind.map(({ name }) => withholdLog(cluster, name, true)));
   await waitForDatabase(cluster, nodes.length - behind.length);
   await writers.waitForCommit();
-  const outage = { kind, lost, others, hasQuorum: others.length > lost.length };
+  const isLeaderLost = lost.some(({ name }) => name === leader.name);
+  const outage = { kind, lost, others, hasQuorum: others.length > lost.length, isLeaderLost };
   for (const observer of observers) observer.before?.(outage);
   const times = await plan.cause(t);
   await Promise.all(without(behind, lost).map(({ name }) => withholdLog(cluster, name, false)));

@@ -147,32 +147,30 @@ async function recoverAndReplace(
 }
 
 /**
- * First all agents stop and the primary of Redis is cut off, so no agent knows which copy is the newest. After the power cut, the two
+ * First all agents stop and two replicas of Redis are cut off, so no agent knows which copy is the newest. After the power cut, the two
  * nodes with outdated copies boot alone.
  */
 async function powerCut({ cluster, nodes, job, queue }: Scene): Promise<Plan> {
   await job.holdRun();
-  const { primary, replicas } = await waitForRedis(cluster, QUEUE);
-  const outdated = nodes.filter(({ name }) => name === primary || name === replicas[0]);
+  const { replicas } = await waitForRedis(cluster, QUEUE);
+  const outdated = nodes.filter(({ name }) => replicas.slice(0, 2).includes(name));
   const current = without(nodes, outdated);
 
   async function splitWithoutAgents(t: TestContext): Promise<void> {
     await Promise.all(nodes.map(({ name }) => cluster.onNode(name, 'sudo', 'systemctl', 'stop', UNITS.agent)));
     const times = await lose('split', outdated, nodes);
-    await t.test('without agents, Redis fails over within 30 s', (each) =>
-      queue.during({ kind: 'split', ...times, lost: outdated, others: current, hasQuorum: true }, each),
+    await t.test('without agents, Redis goes on with the larger side', (each) =>
+      queue.during(
+        { kind: 'split', ...times, lost: outdated, others: current, hasQuorum: true, isLeaderLost: false },
+        each,
+      ),
     );
     await t.test('without agents, a run of the job ends with its lease', async () => {
       const lastedMs = (await job.waitForEndOfHeld()) - times.since;
       assert.ok(lastedMs > 20_000 && lastedMs < 70_000, `It went on for ${lastedMs} ms.`);
     });
-    await t.test('the smaller side of Redis has stopped taking writes', async (each) => {
-      each.diagnostic(
-        await queue.check(
-          times,
-          current.map(({ address }) => address),
-        ),
-      );
+    await t.test('the larger side of Redis has every job', async (each) => {
+      each.diagnostic(await queue.check(current.map(({ address }) => address)));
     });
   }
 

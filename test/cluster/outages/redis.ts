@@ -43,7 +43,7 @@ export async function checkRedis(t: TestContext, cluster: OpenCluster): Promise<
 
     const parts = nodes.flatMap(({ address }) => [
       `${address} ${REDIS_PORTS.server}`,
-      `${address} ${REDIS_PORTS.sentinel}`,
+      `${address} ${REDIS_PORTS.relay}`,
     ]);
     const probe = `for to in ${parts.map((part) => `"${part}"`).join(' ')}; do (nc -w 2 $to -e true 2> /dev/null && echo $to) & done; wait
       password=\${REDIS_URL#redis://:}; (echo "AUTH \${password%@*}"; sleep 1) | nc -w 2 ${REDIS_HOST} ${REDIS_PORTS.proxy}`;
@@ -127,9 +127,8 @@ export async function checkRedis(t: TestContext, cluster: OpenCluster): Promise<
 export async function assertSurvivesLostFiles(cluster: OpenCluster, queue: QueueObserver): Promise<void> {
   assert.ok(Number(await queue.ask('/workers')) > 0, "BullMQ can't list its workers.");
   const { primary } = await waitForRedis(cluster, QUEUE);
-  const since = Date.now();
   const script = `unit=$(basename /run/systemd/system/deis-redis-server-${QUEUE}-*); systemctl kill --signal=KILL $unit
     rm -r ${REDIS_FOLDER}/${QUEUE}-*/appendonlydir; systemctl restart $unit`;
   await cluster.onNode(primary, 'sudo', 'sh', '-ec', script);
-  await queue.check({ since, completeAt: Date.now() });
+  await queue.check();
 }

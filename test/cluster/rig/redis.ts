@@ -15,6 +15,20 @@ export async function redisUrlOf(cluster: OpenCluster, app: string): Promise<str
   return `redis://:${password}@${REDIS_HOST}:${port}`;
 }
 
+/** The programs that run on a node for the cluster's only Redis, as in `proxy relay server`. */
+export async function readRedisParts(cluster: Pick<OpenCluster, 'onNode'>, node: string): Promise<string> {
+  const units = await cluster.onNode(
+    node,
+    'sudo',
+    'systemctl',
+    'list-units',
+    '--state=running',
+    '--plain',
+    'deis-redis-*',
+  );
+  return [...units.matchAll(/^deis-redis-(\w+)/gm)].map(([, part]) => part).join(' ');
+}
+
 /** Waits until the app's Redis has a primary and so many current copies, by default one on each node. */
 export const waitForRedis = (cluster: OpenCluster, app: string, copies?: number, timeoutMs = 120_000) =>
   eventually(

@@ -221,7 +221,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     redis: {
-      title: 'has kept the data of its Redis, with a copy on every node',
+      title: 'has moved its Redis from Sentinel to the relay, with its keys and a copy on every node',
       run: () => assertRedisIsKept(cluster),
     },
     warning: { title: 'keeps a warning dismissed', run: () => assertWarningIsDismissed(cluster) },

@@ -6,7 +6,7 @@ import { GALLERY } from '../observers/uploads';
 import { askAgent, sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
-import { valkeyCli, waitForRedis } from '../rig/redis';
+import { readRedisParts, valkeyCli, waitForRedis } from '../rig/redis';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
@@ -44,6 +44,7 @@ export async function setUpPrivateApp(old: OpenCluster): Promise<void> {
   await operator.databases.add(id, INNER, context);
   await operator.redis.add(id, INNER, context);
   assert.equal(await valkeyCli(old, INNER, 'INCR count'), '1');
+  assert.equal(await readRedisParts(old, (await waitForRedis(old, INNER)).primary), 'proxy sentinel server');
   // An open warning would raise an alert.
   await operator.ask(id, 'checks', 'dismissWarning', { app: INNER, ...DISMISSAL }, context);
   assert.match(await deployInner(old), /Changes applied by drizzle-kit push/);
@@ -59,6 +60,10 @@ export const assertWarningIsDismissed = (cluster: OpenCluster): Promise<void> =>
   }, 30_000);
 
 export async function assertRedisIsKept(cluster: OpenCluster): Promise<void> {
+  await eventually(async () => {
+    for (const name of (await waitForRedis(cluster, INNER)).copies)
+      assert.equal(await readRedisParts(cluster, name), 'proxy relay server');
+  });
   await waitForRedis(cluster, INNER);
   assert.equal(await valkeyCli(cluster, INNER, 'INCR count'), '2');
 }

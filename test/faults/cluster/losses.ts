@@ -9,10 +9,8 @@ import type { Writers } from '../../cluster/rig/writers';
 import type { Ledger } from './ledger';
 import type { Services } from './services';
 
-/** `excused` were lost in the seconds in which the manual allows that, and are not among `lost`. */
 interface Count {
   readonly lost: number;
-  readonly excused?: number;
   readonly of: number;
 }
 

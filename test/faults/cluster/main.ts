@@ -46,11 +46,11 @@ const FIRST_ROUNDS: readonly (readonly Kind[])[] = [
   ['split', 'reboot'],
 ];
 
-/** `cause` resolves when the trouble is over. Redis may lose writes only around the time that it gives. */
+/** `cause` resolves when the trouble is over. */
 interface Round {
   readonly name: string;
   readonly kinds: readonly string[];
-  cause(): Promise<{ since: number; completeAt: number } | undefined>;
+  cause(): Promise<void>;
 }
 
 function planFaults(chosen: readonly Fault[]): Round {
@@ -61,13 +61,10 @@ function planFaults(chosen: readonly Fault[]): Round {
     kinds: chosen.map(({ kind }) => kind),
     async cause() {
       for (const { node } of chosen) load.broken.add(node.address);
-      const since = Date.now();
-      say(`       ${new Date(since).toISOString()} the faults begin`);
+      say(`       ${new Date().toISOString()} the faults begin`);
       const end = await begin(chosen, nodes);
-      const completeAt = Date.now();
       await sleep(holdMs);
       await end();
-      return { since, completeAt };
     },
   };
 }
@@ -79,7 +76,6 @@ const planUpdate = (node: Container): Round => ({
     const report = onMessage((text) => text.includes('Reboot') && load.broken.add(node.address));
     const { updated } = await operator.updates.update(cluster.id, { ...context, report }, node.name);
     assert.deepEqual(updated, [node.name]);
-    return undefined;
   },
 });
 
@@ -88,14 +84,12 @@ const planFailover = (kind: (typeof FAILOVER_FAULTS)[number]): Round => ({
   kinds: [kind],
   async cause() {
     const { primary: name } = await waitForRedis(cluster, QUEUE);
-    const since = Date.now();
     await disturbFailover(kind, {
       nodes,
       primary: nodes.find((node) => node.name === name) ?? assert.fail(),
       random: faultNumbers,
       onSplit: (apart) => apart.forEach(({ address }) => load.broken.add(address)),
     });
-    return { since, completeAt: Date.now() };
   },
 });
 
@@ -134,7 +128,7 @@ async function runRound(round: Round): Promise<number> {
   changing.catch(() => undefined);
   // The faults meet a change at any of its steps.
   await sleep(faultNumbers() * 5_000);
-  const outage = await round.cause().finally(() => stop.abort());
+  await round.cause().finally(() => stop.abort());
   const ended = performance.now();
   await changing;
   leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
@@ -142,7 +136,7 @@ async function runRound(round: Round): Promise<number> {
   await eventually(() => ledger.check(routers), ROUTE_MS);
   await writers?.check();
   primary = writers && (await waitForFullTolerance(cluster)).primary;
-  if (services) say(`       ${await services.check(outage)}`);
+  if (services) say(`       ${await services.check()}`);
   load.broken.clear();
   assert.deepEqual(load.wrong, []);
   witness.check();

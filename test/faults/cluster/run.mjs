@@ -42,10 +42,7 @@ export async function runClusterFaults({ short, seed, only }) {
   const counted = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
   const seconds = rounds.flatMap((round) => round.seconds ?? []);
   const pauses = rounds.flatMap((round) => round.pause ?? []);
-  const lost = losses.map(
-    ({ name, lost = '-', of = '-', excused }) =>
-      `Lost ${name}: ${lost} of ${of}${excused === undefined ? '' : `, and ${excused} around the start of a fault`}`,
-  );
+  const lost = losses.map(({ name, lost = '-', of = '-' }) => `Lost ${name}: ${lost} of ${of}`);
   const writes = `Longest pause of a round's writes: median ${median(pauses) ?? '-'} s, at most ${Math.max(0, ...pauses)} s\n`;
   console.log(`
 Faults: ${counted.join(', ')}

@@ -17,17 +17,17 @@ export async function startServices(cluster: OpenCluster, routers: readonly stri
   let checkedCount = 0;
 
   return {
-    /** Only jobs from the moments in which `faults` began may be lost, and no upload. Gives the figures in words. */
-    async check(faults?: { since: number; completeAt: number }): Promise<string> {
+    /** No job and no upload may be lost. Gives the figures in words. */
+    async check(): Promise<string> {
       await waitForRedis(cluster, QUEUE, undefined, 300_000);
-      const jobs = await queue.check(faults);
+      const jobs = await queue.check();
       await uploads.waitForMore(Date.now());
       const files = uploads.stored.slice(checkedCount);
       checkedCount += files.length;
       assert.deepEqual(await uploads.findLost(routers[0] ?? '', files), [], 'Acknowledged uploads are lost.');
       return `${jobs} All ${checkedCount} uploads exist.`;
     },
-    countLostJobs: queue.countLost,
+    countLostJobs: () => queue.findLost().then(({ lost, of }) => ({ lost: lost.length, of })),
     async countLostUploads(router: string): Promise<{ lost: number; of: number }> {
       return { lost: (await uploads.findLost(router)).length, of: uploads.stored.length };
     },

@@ -5,10 +5,9 @@ import { createServer, type AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '../../../../src/agent/cluster/alertsRecord';
-import { REDIS_FOLDER } from '../../../../src/protocol/redis';
 import { startReceiver } from '../../../webhookReceiver';
 import { eventuallyInCloud } from '../../rig/eventually';
-import { valkeyCli } from '../../rig/redis';
+import { readRedisParts, valkeyCli } from '../../rig/redis';
 import { INTERNET } from '../../rig/stage';
 import { readNodePage } from '../../rig/visitRouter';
 import { context } from '../../rig/window';
@@ -24,8 +23,6 @@ export interface Observer {
   begin(): Promise<(t: TestContext) => Promise<void>>;
 }
 
-const READ_SENTINEL = `cd ${REDIS_FOLDER}/*/; grep -c known-sentinel sentinel.conf; awk '/monitor/ { print $6 }' sentinel.conf`;
-
 async function assertWhole(ocean: Ocean): Promise<void> {
   const { nodes, state, summary, database, redis, domain = '' } = await ocean.look();
   const names = nodes.map(({ name }) => name).sort();
@@ -33,13 +30,12 @@ async function assertWhole(ocean: Ocean): Promise<void> {
   assert.deepEqual(database?.copies.toSorted(), names);
   assert.equal(database.mayFail, 1);
   assert.deepEqual(redis?.[0]?.copies.toSorted(), names);
+  assert.deepEqual(redis[0].members.toSorted(), names);
   const members = names.map((name) => `${name} Ready Active Reachable`).join('\n');
   const format = '--format={{.Hostname}} {{.Status}} {{.Availability}} {{.ManagerStatus}}';
   for (const { name, publicAddress = '' } of nodes) {
     assert.equal((await ocean.onNode(name, 'docker', 'node', 'ls', format)).replace('Leader', 'Reachable'), members);
-    const [others, quorum] = (await shell(ocean, name, READ_SENTINEL)).split('\n').map(Number);
-    assert.equal(others, nodes.length - 1, `The Sentinel of ${name} knows ${others} others.`);
-    assert.equal(quorum, Math.floor(nodes.length / 2) + 1, `The Sentinel of ${name} has a quorum of ${quorum}.`);
+    assert.equal(await readRedisParts(ocean, name), 'proxy relay server');
     await readNodePage(publicAddress, `${SITE}.${domain}`);
   }
 }

@@ -57,7 +57,7 @@ const Vote = v.object({
   /** It has caught up since its start, so it has every write that it has ever confirmed. */
   isWitness: v.boolean(),
   canWrite: v.boolean(),
-  /** It is the primary, and a replica is getting all its data. */
+  /** It is the primary, and writes wait for a replica that is getting all its data. */
   isCopying: v.boolean(),
 });
 export type Vote = v.InferOutput<typeof Vote>;

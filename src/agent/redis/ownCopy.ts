@@ -25,6 +25,13 @@ const enterTerm = (store: Store): Command[] => [
   ['EXEC'],
 ];
 
+function isCopying(store: Store, { fields }: Server): boolean {
+  const replicas = [...fields.values()].filter((value) => value.startsWith('ip='));
+  // A replica is online with the offset 0 while it loads what it has got.
+  const ready = replicas.filter((value) => /state=online,offset=[1-9]/.test(value));
+  return ready.length < Math.min(replicas.length, liveSettings(store)['min-replicas-to-write']);
+}
+
 export class OwnCopy {
   #served: RedisCopy['served'];
 
@@ -72,7 +79,7 @@ export class OwnCopy {
       offset: Number(fields.get('master_repl_offset')) || 0,
       isWitness: fields.get('role') === 'master' || fields.get('slave_priority') !== '0',
       canWrite: problem === undefined,
-      isCopying: [...fields.values()].some((value) => /^ip=.*(?:state=(?!online)|offset=0,)/.test(value)),
+      isCopying: isCopying(store, server),
     };
     return { vote, problem };
   }

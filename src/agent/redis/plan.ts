@@ -109,7 +109,7 @@ function replacePrimary(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   if (voters.length < quorumSize(store.members.length) || !voters.some(({ canWrite }) => canWrite)) return [];
   const primary = voters.find(({ runId }) => runId === store.elected?.runId);
   const change = nextTerm(store, recoveredAt);
-  if (primary?.isCopying === true) return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
+  if (primary?.canWrite === true && primary.isCopying) return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
   const hasBegun = primary?.stamp?.term === store.term;
   const seconds = primary?.canWrite === true ? (hasBegun ? 6 : 15) : 3;
   return [{ reason: 'its primary takes no writes', afterMs: seconds * SECOND, change }];

@@ -28,7 +28,7 @@ export interface DrillReport {
   readonly reservedIp?: ReservedIpReport;
   /** Absent: the cluster has no database that takes writes. */
   readonly database?: DatabaseReport;
-  /** The same for the Redis of one app. A failover may lose its last entries. */
+  /** The same for the Redis of one app. */
   readonly redis?: DatabaseReport;
   readonly markdown: string;
 }

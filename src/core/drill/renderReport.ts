@@ -116,7 +116,7 @@ function describeRedis({ measured, words }: Input): string[] {
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
     ...describeGaps(redis.gaps, measured, words),
-    "Numbered entries were written to an app's Redis, without touching the app's keys. Replication is asynchronous, so a failover may lose the last ones.",
+    "Numbered entries were written to an app's Redis, without touching the app's keys.",
   ];
 }
 

@@ -124,7 +124,7 @@ export function withRedisForecast(
     forecast.sentence,
     spare < forecast.remainingTolerance && `${fact}, and can spare ${spare === 0 ? 'none' : `only ${spare}`} of them.`,
     moving.length > 0 &&
-      `The Redis of ${joinNames(moving)} loses its primary, so its commands fail for up to 30 seconds, and its last writes may be lost.`,
+      `The Redis of ${joinNames(moving)} loses its primary, so its commands fail for up to 45 seconds.`,
   ];
   const remainingTolerance = Math.min(forecast.remainingTolerance, spare);
   return { ...forecast, remainingTolerance, sentence: sentences.filter(Boolean).join(' ') };

@@ -35,8 +35,8 @@ function readSettings(args: Arguments): Partial<RedisSettings> {
 function describeOffer({ cluster }: FoundApp, { memoryMb }: Pick<RedisSettings, 'memoryMb'>): string {
   const nodes = cluster.nodes.length;
   return [
-    `The app restarts with ${REDIS_VARIABLE}. Each of the ${nodes} nodes keeps a copy in Debian's Valkey. If up to ${failureTolerance(nodes)} of them fail, it answers again within 30 seconds.`,
-    'Replication is asynchronous. When the primary dies, the writes of its last milliseconds can be lost, and after a network split those of up to 7 seconds. Use it for queues, sessions and caches, and keep records in a database.',
+    `The app restarts with ${REDIS_VARIABLE}. Each of the ${nodes} nodes keeps a copy in Debian's Valkey. If up to ${failureTolerance(nodes)} of them fail, it answers again within 45 seconds.`,
+    'A write is acknowledged once most nodes have it, so a failover loses none. If all nodes lose power, those of the last 2 seconds can be lost. Use it for queues, sessions and caches, and keep records in a database.',
     `It holds up to ${memoryMb} MB, and takes ${reservedMbOf({ memoryMb })} MB from the memory for apps on each node. Redis Settings changes that, or makes it a cache.`,
   ].join('\n\n');
 }

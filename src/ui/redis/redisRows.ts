@@ -19,7 +19,7 @@ type Health = NonNullable<Parameters<typeof groupIcon>[1]>;
 const addCommand = (target: Target) => ({ command: 'deis.redis.add', title: 'Add Redis', arguments: [target] });
 
 const STATES: Record<RedisSnapshot['state'], { readonly note?: string; readonly hint: string }> = {
-  attached: { hint: 'A failover can lose the last writes, so use it for queues, sessions and caches.' },
+  attached: { hint: 'Use it for queues, sessions and caches, and keep records in a database.' },
   unfinished: { note: 'not in use yet', hint: 'If Add Redis has stopped, click to resume it.' },
   kept: { note: 'app destroyed', hint: 'To use the data again, create an app with the same name and run Add Redis.' },
 };

@@ -17,7 +17,7 @@ export interface RedisState extends RedisSettings {
   readonly app: string;
   /** `unfinished`: Add Redis has stopped before the app got the URL. `kept`: its app was destroyed. */
   readonly state: 'attached' | 'unfinished' | 'kept';
-  /** The nodes that should have a copy and a Sentinel. */
+  /** The nodes that should have a copy. */
   readonly members: readonly string[];
   /** Absent: there is none. */
   readonly primary?: string | undefined;
@@ -33,7 +33,7 @@ export interface RedisSnapshot extends RedisState {
   readonly isCurrent: boolean;
 }
 
-/** A fork that saves or sends the data can double it. The rest is for the server's buffers, its Sentinel and its proxy. */
+/** A fork that saves or sends the data can double it. The rest is for the server's buffers, its relay and its proxy. */
 export const reservedMbOf = ({ memoryMb }: Pick<RedisSettings, 'memoryMb'>): number => 2 * memoryMb + 16;
 
 export const reservedMbOfAll = (all: readonly Pick<RedisSettings, 'memoryMb'>[] = []): number =>

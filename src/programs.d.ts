@@ -19,3 +19,9 @@ declare module '*.c' {
   const text: string;
   export default text;
 }
+
+/** A program in TypeScript that runs without the rest of the agent. */
+declare module '*?bundled' {
+  const text: string;
+  export default text;
+}

@@ -131,6 +131,21 @@ const programTexts = {
   },
 };
 
+/** An import that ends in `?bundled` gives that program as the text of a bundle of its own. */
+const bundledPrograms = {
+  name: 'bundled-programs',
+  setup(build) {
+    build.onResolve({ filter: /\?bundled$/ }, ({ path: name, resolveDir }) => ({
+      path: path.relative(ROOT, path.join(resolveDir, name.replace('?bundled', '.ts'))).replaceAll(path.sep, '/'),
+      namespace: 'bundled',
+    }));
+    build.onLoad({ filter: /.*/, namespace: 'bundled' }, async ({ path: file }) => {
+      const { outputFiles } = await esbuild.build({ ...common, entryPoints: [file], minify: true, write: false });
+      return { contents: outputFiles[0].text, loader: 'text' };
+    });
+  },
+};
+
 /** The sample app is shipped and deployed from where it is. */
 async function correctSample() {
   for (const file of globSync(path.join(ROOT, 'media', 'sample'), () => true)) {
@@ -161,7 +176,7 @@ const common = {
   target: 'node20',
   absWorkingDir: ROOT,
   logLevel: 'warning',
-  plugins: [noNative, programTexts],
+  plugins: [noNative, programTexts, bundledPrograms],
   metafile: true,
   // The package's default entry loads its parts in a way that esbuild can't follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },

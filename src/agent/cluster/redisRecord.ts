@@ -68,7 +68,9 @@ const RedisCopy = v.object({
   /** Takes the place of `vote` while Sentinels decide. `stamp` grows with the data, and is 0 for a copy that has none. */
   own: v.optional(v.object({ generation: v.string(), runId: v.string(), stamp: v.number(), isPrimary: v.boolean() })),
   /** What answers through the node's proxy. */
-  served: v.optional(v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number(), term: v.optional(v.number()) })),
+  served: v.optional(
+    v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number(), term: v.optional(v.number()) }),
+  ),
   problem: v.optional(v.string()),
 });
 export type RedisCopy = v.InferOutput<typeof RedisCopy>;

@@ -7,7 +7,6 @@ import { relayStream } from './relayStream';
 async function run(words: readonly string[]): Promise<number | undefined> {
   const [, command] = words;
   if (command === 'terminal-session') return await (await import('../terminal/session')).runTerminalSession();
-  if (command === 'redis-relay') return await (await import('../redis/relay')).runRelay(words[2] ?? '');
   if (command !== 'job') return await (await import('./commands')).runCommand(words);
   try {
     await relayStream();

@@ -11,7 +11,8 @@ import { readNodes } from './status';
 const HEAD_START_MS = 2 * SECOND;
 
 /** A plan holds only for the state of the record that it was made for. */
-const stateOf = ({ id, generation, elected, members }: Store): string => [id, generation, elected?.runId, members].join();
+const stateOf = ({ id, generation, elected, members }: Store): string =>
+  [id, generation, elected?.runId, members].join();
 
 function describe({ app }: Store, { change: { term, elected, members }, reason }: Plan): string | undefined {
   if (term !== undefined) return `The Redis of ${app} starts election ${term}, because ${reason}.`;
@@ -47,7 +48,10 @@ export function decide(agent: Agent): () => Promise<void> {
     let done: typeof due = [];
     await updateRedis((record) => {
       done = record.stores.flatMap((current) => due.find(({ store }) => stateOf(store) === stateOf(current)) ?? []);
-      const stores = record.stores.map((each) => ({ ...each, ...done.find(({ store }) => store.id === each.id)?.change }));
+      const stores = record.stores.map((each) => ({
+        ...each,
+        ...done.find(({ store }) => store.id === each.id)?.change,
+      }));
       return done.length === 0 ? record : { ...record, stores };
     });
     for (const text of done.flatMap((plan) => describe(plan.store, plan) ?? [])) log(text);

@@ -98,7 +98,13 @@ export class OwnCopy {
     if (elected === undefined || fields.get('role') === 'master') return;
     if (elected.address === this.address) {
       if (elected.runId !== runId || (stamp?.term ?? 0) >= term) return;
-      await this.#command(store, server, [['MULTI'], ['REPLICAOF', 'NO', 'ONE'], BECOME_WITNESS, CLOSE_CLIENTS, ['EXEC']]);
+      await this.#command(store, server, [
+        ['MULTI'],
+        ['REPLICAOF', 'NO', 'ONE'],
+        BECOME_WITNESS,
+        CLOSE_CLIENTS,
+        ['EXEC'],
+      ]);
       log(`This node is now the primary of the Redis of ${store.app}.`);
     } else if (fields.get('master_host') !== elected.address)
       await this.#command(store, server, [['REPLICAOF', elected.address, portOf(store, 'server')]]);

@@ -8,7 +8,18 @@ import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 import { send, fieldsOf, mustSend, settingOf, type Login, type Reply } from './client';
 import { LogRepair } from './logRepair';
 import { dataBytesOf, trimCache } from './memory';
-import { folderOf, liveSettings, logFolderOf, loginOf, OWN_DATABASE, relaySettings, serverSettings, SILENT_SECONDS, STAMP, termOf } from './settings';
+import {
+  folderOf,
+  liveSettings,
+  logFolderOf,
+  loginOf,
+  OWN_DATABASE,
+  relaySettings,
+  serverSettings,
+  SILENT_SECONDS,
+  STAMP,
+  termOf,
+} from './settings';
 import { control, fileOf, prepareUnits, unitOf, writeSettings, type Part } from './units';
 
 /** Undefined unless a primary answers at `login`. */

@@ -57,7 +57,13 @@ function nextTerm(
     const since = old.members.includes(address) ? old.newcomers?.[address] : term;
     return since === undefined ? [] : [[address, since] as const];
   });
-  return { term, generation: newId(), members: members.toSorted(), elected: undefined, newcomers: Object.fromEntries(newcomers) };
+  return {
+    term,
+    generation: newId(),
+    members: members.toSorted(),
+    elected: undefined,
+    newcomers: Object.fromEntries(newcomers),
+  };
 }
 
 const votersOf = ({ id, members, generation }: Store, nodes: readonly NodeSeen[]): Voter[] =>
@@ -99,7 +105,9 @@ function choosePrimary(store: Store, nodes: readonly NodeSeen[]): Plan[] {
     return elect(witnesses, isComplete ? 0 : 3 * SECOND, 'it has the newest copy of the only majority');
   if (voters.length === members.length) return elect(voters, 0, 'it has the newest of all copies');
   // A copy that has lost its files can't vouch for anything. FLUSHALL removes only the stamp.
-  const known = voters.filter(({ address, isWitness, stamp }) => stamp !== undefined || isWitness || address in newcomers);
+  const known = voters.filter(
+    ({ address, isWitness, stamp }) => stamp !== undefined || isWitness || address in newcomers,
+  );
   return isMajority(known) ? elect(voters, LATECOMERS_MS, 'it has the newest of the copies that answer') : [];
 }
 
@@ -109,7 +117,8 @@ function replacePrimary(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   if (voters.length < quorumSize(store.members.length) || !voters.some(({ canWrite }) => canWrite)) return [];
   const primary = voters.find(({ runId }) => runId === store.elected?.runId);
   const change = nextTerm(store, recoveredAt);
-  if (primary?.canWrite === true && primary.isCopying) return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
+  if (primary?.canWrite === true && primary.isCopying)
+    return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
   const hasBegun = primary?.stamp?.term === store.term;
   const seconds = primary?.canWrite === true ? (hasBegun ? 6 : 15) : 3;
   return [{ reason: 'its primary takes no writes', afterMs: seconds * SECOND, change }];
@@ -155,7 +164,8 @@ export function planFirstTerm(store: Store, { nodes, recoveredAt }: Seen): Plan[
 export function planStore(store: Store, seen: Seen): Plan[] {
   const { id, members, term = 0, elected } = store;
   const { nodes, recoveredAt } = seen;
-  if (term < recoveredAt) return [{ reason: 'the cluster was recovered', afterMs: 0, change: nextTerm(store, recoveredAt) }];
+  if (term < recoveredAt)
+    return [{ reason: 'the cluster was recovered', afterMs: 0, change: nextTerm(store, recoveredAt) }];
   const left = members.filter((member) => nodes.some(({ address }) => address === member));
   const added = nodes.flatMap(({ address, report, knowsTerms }) =>
     knowsTerms && report?.isInstalled === true && !members.includes(address) ? address : [],
@@ -167,6 +177,9 @@ export function planStore(store: Store, seen: Seen): Plan[] {
   const survivors = left.length > 0 ? left : added;
   if (plans.length > 0 || left.length === members.length || survivors.length === 0) return plans;
   // Recover Quorum removes all nodes but one, and adds the survivors again. One of those may have the newest data.
-  const reason = `only ${nodes.map(({ address }) => address).toSorted().join(', ')} are left`;
+  const reason = `only ${nodes
+    .map(({ address }) => address)
+    .toSorted()
+    .join(', ')} are left`;
   return [{ reason, afterMs: MINUTE, change: nextTerm(store, recoveredAt, survivors) }];
 }

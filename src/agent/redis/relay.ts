@@ -3,11 +3,10 @@
  * has passed that began after they arrived. It parses none of them. It listens only while barriers pass, and closes all clients when one fails.
  */
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '../errors';
-import { log, now, SECOND, sleep } from '../system/timing';
+import { log, now, SECOND } from '../system/timing';
 import { openBarrier, type Barrier } from './barrier';
 import { Connection } from './client';
 import type { RelaySettings } from './settings';
@@ -17,7 +16,6 @@ const MAX_BYTES = { ofOne: 2 ** 18, ofAll: 2 ** 23 };
 const CHUNK_BYTES = 2 ** 14;
 /** A primary that is cut off stops answering reads after this time. */
 const FORCE_MS = SECOND;
-const RETRY_MS = 100;
 
 const ignore = (): void => undefined;
 
@@ -68,7 +66,7 @@ class Clients {
     const timer = setInterval(() => this.#wake(), FORCE_MS / 2);
     void connection.closed.then(() => this.#wake());
     try {
-      for (let forcedAt = now(); ; ) {
+      for (let forcedAt = now(); ;) {
         if (this.#held.length === 0) await new Promise<void>((wake) => (this.#wake = wake));
         // The replies that have already reached other sockets join this barrier.
         await setImmediate();
@@ -110,20 +108,5 @@ export async function serveTerm({ server, port }: RelaySettings, onOpen: () => v
     listener.close();
     clients.close();
     connection.close();
-  }
-}
-
-/** `file` has the `RelaySettings`. */
-export async function runRelay(file: string): Promise<never> {
-  const settings = JSON.parse(await readFile(file, 'utf8')) as RelaySettings;
-  let told = '';
-  const tell = (text: string): void => {
-    if (told !== text) log((told = text));
-  };
-  for (;;) {
-    await serveTerm(settings, () => tell('The relay takes clients.')).catch((error: unknown) =>
-      tell(`The relay takes no clients: ${messageOf(error)}`),
-    );
-    await sleep(RETRY_MS);
   }
 }

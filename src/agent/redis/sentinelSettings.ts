@@ -75,14 +75,14 @@ export function sentinelRoute(store: Store): ProxyRoute {
   const check = [['AUTH', 'peer', password], ['SELECT', OWN_DATABASE], ['EVAL', WRITE_STAMP, 1, STAMP], ['ROLE']];
   return {
     sections: `${each(
-  (address, index) => String.raw`backend sentinel${index}
+      (address, index) => String.raw`backend sentinel${index}
   option tcp-check
   tcp-check send "AUTH ${password}\r\nSENTINEL get-master-addr-by-name ${generation}\r\n"
   tcp-check expect string "\r\n${portOf(store, 'server')}\r\n"
   tcp-check set-var(proc.named${index}) 'res.payload(0,0),word(4,"\r\n")'
   server only ${address}:${portOf(store, 'sentinel')} check inter 1s fall 3 rise 1
 `,
-)}
+    )}
 frontend votes
   mode http
   bind 127.0.0.1:${portOf(store, 'relay')}

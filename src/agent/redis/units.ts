@@ -2,13 +2,13 @@
 import { constants, existsSync } from 'node:fs';
 import { mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
 import pLimit from 'p-limit';
-import { AGENT_PATH } from '../../protocol';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile, listFolder } from '../system/files';
 import { mustRun, runProgram, addSystemUser } from '../system/program';
 import { log } from '../system/timing';
+import RELAY_PROGRAM from './relayMain?bundled';
 import { buffersMbOf, folderOf, logFolderOf, SILENT_SECONDS } from './settings';
 
 const PARTS = ['proxy', 'relay', 'sentinel', 'server'] as const;
@@ -30,6 +30,8 @@ const changeAddress = (verb: string): string =>
 export const fileOf = (store: Store, part: Part): string =>
   part === 'sentinel' ? `${folderOf(store)}/sentinel.conf` : `${REDIS_SETTINGS}/${store.id}/${part}.conf`;
 
+const relayProgramOf = ({ id }: Store): string => `${REDIS_SETTINGS}/${id}/relay.cjs`;
+
 function unitText(store: Store, part: Part): string {
   const user = `User=${userOf(store)}\nNoNewPrivileges=yes`;
   const valkey = `${user}
@@ -44,7 +46,7 @@ MemoryMax=${2 * store.memoryMb + buffersMbOf(store.memoryMb) + 64}M
 MemorySwapMax=0
 OOMPolicy=continue`,
     relay: `${user}
-ExecStart=/usr/bin/node --max-semi-space-size=1 ${AGENT_PATH} redis-relay ${fileOf(store, 'relay')}
+ExecStart=/usr/bin/node --max-semi-space-size=1 ${relayProgramOf(store)} ${fileOf(store, 'relay')}
 Environment=MALLOC_ARENA_MAX=1
 RestartSec=1
 LimitNOFILE=20480
@@ -142,6 +144,7 @@ export async function prepareUnits(store: Store): Promise<void> {
   await mustRun(['install', '-d', '-m', '2750', '-g', user, settings]);
   for (const link of [`${settings}/valkey-server`, `${settings}/valkey-sentinel`])
     if (!existsSync(link)) await symlink(PROGRAM, link);
+  await write(relayProgramOf(store), RELAY_PROGRAM);
   for (const part of PARTS) await write(unitFile(store.id, part), unitText(store, part));
   await mustRun(['systemctl', 'daemon-reload']);
 }

@@ -31,7 +31,12 @@ const nodesWith = (stamps: readonly (number | undefined)[], served?: RedisCopy['
   stamps.map((stamp, index) => {
     const own = { generation: 'second', runId: `run${index + 1}`, stamp: stamp ?? 0, isPrimary: false };
     const report = { isInstalled: true, copies: { [STORE.id]: { own, served } } };
-    return { address: at(index + 1), report: stamp === undefined ? undefined : report, isLeaving: false, knowsTerms: false };
+    return {
+      address: at(index + 1),
+      report: stamp === undefined ? undefined : report,
+      isLeaving: false,
+      knowsTerms: false,
+    };
   });
 const changesFor = (nodes: NodeSeen[], store = STORE) => planWithSentinels(store, nodes).map(({ change }) => change);
 const SERVED = { primary: at(2), replicas: [], usedBytes: 0 };

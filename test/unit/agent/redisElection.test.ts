@@ -212,7 +212,8 @@ describe('The members of a Redis', () => {
 });
 
 describe('A Redis with Sentinels', () => {
-  const hasSentinel = ({ files }: RedisNode): boolean => [...files.keys()].some((file) => file.endsWith('sentinel.conf'));
+  const hasSentinel = ({ files }: RedisNode): boolean =>
+    [...files.keys()].some((file) => file.endsWith('sentinel.conf'));
 
   it('keeps them while a node with an older agent is down, and then moves with the writes that only its primary has', async (test) => {
     const { cluster, replicas } = await start(test, { agentVersion: 9 });

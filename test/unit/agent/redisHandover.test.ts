@@ -49,7 +49,8 @@ async function startNode(test: TestContext) {
 
   function answer(host: string, request: string): string | undefined {
     const primary = node.stops() === 0 && node.isRunning() ? OWN : node.successor;
-    if (host === REDIS_HOST) return primary && bulk('role:master') + encode(['bind', primary]) + encode(['primaryauth', 'a']);
+    if (host === REDIS_HOST)
+      return primary && bulk('role:master') + encode(['bind', primary]) + encode(['primaryauth', 'a']);
     if (!node.isRunning()) return undefined;
     const priority = /replica-priority\r\n\S+\r\n(\d+)/.exec(request)?.[1];
     if (priority !== undefined) node.priority = Number(priority);

@@ -67,7 +67,8 @@ export class FakeValkey {
       case 'CONFIG GET':
         return encode([rest[0] ?? '', this.settings.get(rest[0] ?? '') ?? '']);
       case 'CONFIG SET':
-        for (let index = 0; index < rest.length; index += 2) this.settings.set(rest[index] ?? '', rest[index + 1] ?? '');
+        for (let index = 0; index < rest.length; index += 2)
+          this.settings.set(rest[index] ?? '', rest[index + 1] ?? '');
         return OK;
       case 'ACL SETUSER':
         this.#peerPassword = rest.at(-1)?.slice(1) ?? '';

@@ -82,7 +82,11 @@ export class RedisNodes {
     for (let count = 0; count < size; count++) this.addNode().agentVersion = agentVersion;
     const members = this.nodes.map(({ address }) => address);
     const store = { id: 'shop-1', app: 'shop', slot: 0, password: 'a', secret: 'b', generation: 'first', members };
-    this.putRecord('deis.redis', { kind: 'redis', stores: [{ ...store, memoryMb: 32, isCache: false }], destroyed: [] });
+    this.putRecord('deis.redis', {
+      kind: 'redis',
+      stores: [{ ...store, memoryMb: 32, isCache: false }],
+      destroyed: [],
+    });
     this.#system.on({ isOn: true, files: new Map(), commands: [], log: this.log }, async () => {
       for (;;) await sleep(TICK_MS).then(() => this.#tick());
     });
@@ -176,7 +180,9 @@ export class RedisNodes {
   /** The replicas that are connected to the node's server and answer. */
   #replicasOf(node: RedisNode): FakeValkey[] {
     return this.nodes.flatMap((each) =>
-      this.#reaches(node, each) && each.server?.link === node.server && each.server?.isStalled === false ? each.server : [],
+      this.#reaches(node, each) && each.server?.link === node.server && each.server?.isStalled === false
+        ? each.server
+        : [],
     );
   }
 
@@ -201,14 +207,19 @@ export class RedisNodes {
     if (server === undefined || server.isStalled) return;
     const source = this.nodes.find((each) => each.address === server.follows && this.#reaches(node, each))?.server;
     if (source?.admits(server) !== true) server.link = undefined;
-    else if (!source.isStalled && this.random() < node.speed) Object.assign(server, { link: source, writes: source.writes });
+    else if (!source.isStalled && this.random() < node.speed)
+      Object.assign(server, { link: source, writes: source.writes });
   }
 
   #hear(node: RedisNode): void {
     const own = node.process;
     for (const other of this.nodes) {
-      if (own === undefined || other.process === undefined || !this.#reaches(node, other) || this.random() < 0.3) continue;
-      const report = { agentVersion: other.agentVersion, redis: { isInstalled: false, copies: {}, ...other.process.agent.redis } };
+      if (own === undefined || other.process === undefined || !this.#reaches(node, other) || this.random() < 0.3)
+        continue;
+      const report = {
+        agentVersion: other.agentVersion,
+        redis: { isInstalled: false, copies: {}, ...other.process.agent.redis },
+      };
       own.heard.set(other.address, { at: now(), report });
     }
     if (own !== undefined && this.random() < 0.02) node.known = own.agent.view.known;
@@ -222,7 +233,9 @@ export class RedisNodes {
     server.writes = [...server.writes, write];
     server.held.push(write);
     const replicas = this.#replicasOf(node);
-    const confirmed = server.held.filter((each) => replicas.filter(({ writes }) => writes.includes(each)).length >= server.neededReplicas);
+    const confirmed = server.held.filter(
+      (each) => replicas.filter(({ writes }) => writes.includes(each)).length >= server.neededReplicas,
+    );
     if (confirmed.length === 0) return;
     server.held = server.held.slice(confirmed.length);
     const has = new Set(server.writes);
@@ -240,7 +253,10 @@ export class RedisNodes {
       const isOpen = port !== REDIS_PORTS.relay || serving === node;
       const server = host === REDIS_HOST ? serving?.server : isOpen ? node.server : undefined;
       const run = (): void => {
-        const reply = server?.answer(request, this.nodes.flatMap((each) => each.server ?? []));
+        const reply = server?.answer(
+          request,
+          this.nodes.flatMap((each) => each.server ?? []),
+        );
         if (isStep) this.onStep(node);
         if (own.isOn && !socket.destroyed) for (const chunk of [reply ?? '', null]) socket.push(chunk);
       };

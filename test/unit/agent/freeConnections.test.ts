@@ -222,6 +222,14 @@ describe('An app that has leaked its connections', () => {
       assert.equal(shop.swarm.fewestServing, 2);
     });
 
+  it('keeps its only process if its restart fails with another cause', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 1 });
+    await shop.leak('web');
+    shop.swarm.behaviourOf = () => ({ ...SMALL, error: 'Error: The license key has expired' });
+    await assert.rejects(shop.restart(), /scale all its process types to 0 and back/);
+    assert.equal(shop.swarm.fewestServing, 1);
+  });
+
   it('has the limit and the cure named for a failed request', () => {
     const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: true, hasRedis: false, commands: new Map() };
     for (const line of [

@@ -95,6 +95,12 @@ export async function rollOutWithConnections(agent: Agent, stream: Stream, what:
     const mayMakeRoom = old.database?.url !== undefined && (isAnyReplaced || added.length > 0);
     if (!mayMakeRoom || !isUnhealthy(error)) throw error;
     if (!hadTakenAll && !(await hasFailedAtLimit(agent, stream, old, error))) throw error;
+    // A restart has no other release to return to, so another cause would keep the only process of a type down.
+    const hasOtherCause = !lacksConnection(error.lines ?? []) && !namesNoCause(error);
+    if (what === 'restart' && hasOtherCause && serviceTargets(old).some(({ count }) => count === 1))
+      throw error.withMessage(
+        `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
+      );
   }
   return await replaceOneByOne(agent, stream, { ...wanted, app: withRestart(app, added) });
 }

@@ -52,7 +52,8 @@ const SHOP = {
   process.on('SIGTERM', () => setTimeout(() => { console.log('The last job is done.'); clearInterval(jobs); }, 2000));`,
 };
 
-const readLog = ({ operator, id }: OpenCluster, app: string) => operator.apps.readLogs(id, app, 200, context.signal);
+const waitForLog = ({ operator, id }: OpenCluster, app: string, line: RegExp) =>
+  eventually(async () => assert.match(await operator.apps.readLogs(id, app, 200, context.signal), line), 20_000, 2_000);
 
 it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUTE }, async (story) => {
   const cluster = await openEmptiedCluster(story);
@@ -93,7 +94,7 @@ it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUT
         const [{ address } = assert.fail()] = await deployShop();
         const { origin, port, host } = new URL(address);
         assert.equal(await runInApp(cluster, 'shop', 'cat media/faces/default.txt && rm media/gone.txt'), 'a face');
-        assert.match(await readLog(cluster, 'shop'), /\[deis\] The cluster itself .*\/deis-check/);
+        await waitForLog(cluster, 'shop', /\[deis\] The cluster itself .*\/deis-check/);
 
         const reply = await new Promise<IncomingMessage>((resolve, reject) =>
           get({ host: '127.0.0.1', port, path: '/report', headers: { host }, agent: false }, resolve).on(
@@ -104,18 +105,14 @@ it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUT
         const report = text(reply).catch(String);
         writeFileSync(`${folder}/README.md`, 'One more line.\n');
         await deployShop();
-        await eventually(
-          async () => assert.match(await readLog(cluster, 'shop'), /The last job is done/),
-          20_000,
-          2_000,
-        );
+        await waitForLog(cluster, 'shop', /The last job is done/);
         assert.equal(await runInApp(cluster, 'shop', 'find media -type f'), 'media/faces/default.txt');
         assert.match(await report, /done$/);
 
         for (const page of ['xmlrpc.php', 'signup.php']) await visit(`${origin}/${page}`, undefined, 'POST');
         const failing = async () =>
           (await operator.apps.list(id, context.signal))
-            .flatMap(({ warnings = [] }) => warnings)
+            .flatMap((app) => (app.id === 'shop' ? (app.warnings ?? []) : []))
             .flatMap(({ kind, subject }) => (kind === 'failingPath' ? subject : []));
         await eventually(async () => assert.deepEqual(await failing(), ['POST /signup.php']), 60_000, 2_000);
       },

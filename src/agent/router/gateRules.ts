@@ -6,6 +6,7 @@ import { gateField, NONE, SIGNS, type GateField } from './gateMap';
 import { LEAVES } from './pathRules';
 import { PROCESS_MAP } from './processMap';
 import type { Route } from './routes';
+import { WILDCARD_MAP } from './wildcardRules';
 
 export const OWNER_PATH = '/.well-known/deis-open';
 const OPEN_MAP = `${RUN_FOLDER}/open.map`;
@@ -100,7 +101,8 @@ export const CHOOSE_GATE = '  use_backend gate if gated !{ var(txn.entry) -m fou
 const closedPage = (content: string, condition: string): string =>
   `  http-request return status 503 content-type "text/html; charset=utf-8" ${content} hdr retry-after ${RETRY_SECONDS} hdr cache-control no-store if ${condition}`;
 
-const TOKEN_OF_ORIGIN = `req.hdr(origin),field(3,/),host_only,map(${HOST_MAP}),set-var(txn.from),concat(${SIGNS.token},txn.from),map(${PROCESS_MAP})`;
+const ORIGIN = 'req.hdr(origin),field(3,/),host_only';
+const TOKEN_OF_ORIGIN = `var(txn.from),concat(${SIGNS.token},txn.from),map(${PROCESS_MAP})`;
 const echo = (from: string, to: string): string => `hdr access-control-allow-${to} %[req.fhdr(${from})]`;
 
 /** It has no servers, so nothing that comes here reaches an app. */
@@ -108,6 +110,8 @@ export const gateBackend = (routes: readonly Route[]): string => `backend gate
   acl link path ${OWNER_PATH}
   http-request set-var(txn.entered) url_param(key),secure_memcmp(txn.token) if link
   http-request return status 303 hdr location / hdr cache-control no-store if link
+  http-request set-var(txn.from) ${ORIGIN},field(2,.,0),map(${WILDCARD_MAP})
+  http-request set-var(txn.from) ${ORIGIN},map(${HOST_MAP})
   # A browser sends no cookie with a preflight. The request that follows needs one, and the app decides who may read its answer.
   http-request return status 204 ${echo('origin', 'origin')} ${echo('access-control-request-method', 'methods')} ${echo('access-control-request-headers', 'headers')} hdr access-control-allow-credentials true if METH_OPTIONS { req.hdr(access-control-request-method) -m found } { ${TOKEN_OF_ORIGIN},secure_memcmp(txn.token) -m bool }
   # The dashboard asks whether the app is up, and takes each 5xx for an outage.

@@ -34,7 +34,7 @@ async function startSite(t: TestContext, { hasPaths = true, isApiPublic = false 
   const serve = (gate?: Gate, more: Partial<Routing> = {}, ofBlog: Partial<Route> = {}) =>
     router.serve(
       [
-        { ...routeOf('shop', shop, { paths }), ...(gate && { gate }) },
+        { ...routeOf('shop', shop, { paths }), wildcards: ['*.shop.test'], ...(gate && { gate }) },
         {
           ...routeOf('shop-api', api, { isPrivate: !isApiPublic }),
           ...(!isApiPublic && { hosts: [] }),
@@ -51,7 +51,7 @@ describe('A password', { timeout: 120_000 }, () => {
   it('keeps strangers from every address and path of the site, and from no other app', async (t) => {
     const site = await startSite(t);
     await site.serve({ password });
-    const addresses = ['shop.test/', 'www.shop.test/a', 'shop.localhost/', 'shop.test/api/a', 'blog.test/api/a'];
+    const addresses = ['shop.test/', 'www.shop.test/a', 'ann.shop.test/', 'shop.localhost/', 'shop.test/api/a', 'blog.test/api/a'];
     const reserved = ['/health-check', '/health-check/a', '/.well-known/acme-challenge/a'].map(
       (path) => `shop.test${path}`,
     );
@@ -166,6 +166,7 @@ describe('A password', { timeout: 120_000 }, () => {
       (await preflight('https://shop.test:8443')).headers['access-control-allow-origin'],
       'https://shop.test:8443',
     );
+    assert.equal((await preflight('https://ann.shop.test')).status, 204);
     for (const origin of ['https://blog.test', 'https://other.test', 'null'])
       assert.equal((await preflight(origin)).status, 401);
     assert.equal(site.reached().length, before);

@@ -55,12 +55,12 @@ const detail = (routes: readonly Route[], name: GateField): string =>
 
 const STRANGER = 'gated !has_cookie !has_password';
 
-/** `txn.path` is the path as the visitor has sent it. If `pathRules` exist, they have noted it. */
+/** `txn.path` is the path as the visitor has sent it. If `pathRules` exist, they have noted it. `OPTIONS *` has none. */
 function stopStrangers(routes: readonly Route[]): string {
   if (listOpenPaths(routes).length === 0) return `  http-request allow if ${STRANGER}`;
-  const notePath = hasPaths(routes) ? '' : '{ path,set-var(txn.path) -m found }';
+  const notePath = hasPaths(routes) ? '' : '  http-request set-var(txn.path) path if gated\n';
   const isBelowOpenPath = `{ ${detail(routes, 'openOf')},concat(,txn.path,/),map_beg(${OPEN_MAP}),set-var(txn.open) -m found }`;
-  return `  http-request allow if ${STRANGER} ${notePath} !${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
+  return `${notePath}  http-request allow if ${STRANGER} !${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
 }
 
 /** The owner may open the link again, and her browser may still send the site's password. */

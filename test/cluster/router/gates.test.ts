@@ -51,7 +51,14 @@ describe('A password', { timeout: 120_000 }, () => {
   it('keeps strangers from every address and path of the site, and from no other app', async (t) => {
     const site = await startSite(t);
     await site.serve({ password });
-    const addresses = ['shop.test/', 'www.shop.test/a', 'ann.shop.test/', 'shop.localhost/', 'shop.test/api/a', 'blog.test/api/a'];
+    const addresses = [
+      'shop.test/',
+      'www.shop.test/a',
+      'ann.shop.test/',
+      'shop.localhost/',
+      'shop.test/api/a',
+      'blog.test/api/a',
+    ];
     const reserved = ['/health-check', '/health-check/a', '/.well-known/acme-challenge/a'].map(
       (path) => `shop.test${path}`,
     );
@@ -149,6 +156,8 @@ describe('A password', { timeout: 120_000 }, () => {
         '/api/a',
       ])
         assert.equal(await statusOf(path), 401, path);
+      for (const path of ['*', 'http://shop.test'])
+        assert.equal((await site.visit('shop.test', { path, method: 'OPTIONS' })).status, 401, path);
       if (hasPaths) assert.equal(await statusOf('/api/hooks/pay', 'blog.test'), 401);
       assert.equal(site.reached().length, before);
     });

@@ -118,6 +118,23 @@ describe('A Redis on five nodes', () => {
     await assertWritesWithin(cluster, 15);
   });
 
+  it('elects none of the copies that are behind while only those have voted', async (test) => {
+    const { cluster, primary, replicas } = await start(test);
+    const current = replicas.slice(0, 2);
+    for (const node of replicas.slice(2)) node.speed = 0;
+    await cluster.pass(2);
+    cluster.powerOff(primary);
+    cluster.onStep = () => {
+      if (cluster.primary === undefined) for (const node of current) cluster.killAgent(node);
+    };
+    await cluster.pass(45);
+    assert.equal(cluster.primary, undefined);
+    cluster.onStep = () => undefined;
+    for (const node of replicas) node.speed = 1;
+    for (const node of current) cluster.mend(node);
+    await assertWritesWithin(cluster, 15);
+  });
+
   it('lets no rebooted copy return to a former primary that it had left', async (test) => {
     const { cluster, primary, replicas } = await start(test);
     const [follower, rebooted] = replicas;
@@ -130,7 +147,9 @@ describe('A Redis on five nodes', () => {
     rebooted.known = known;
     cluster.mend(rebooted);
     cluster.cutOff = [primary, follower, rebooted];
-    await cluster.pass(30);
+    cluster.hasLeader = false;
+    await cluster.pass(20);
+    cluster.hasLeader = true;
     for (const node of cluster.nodes) cluster.mend(node);
     await settle(cluster);
   });

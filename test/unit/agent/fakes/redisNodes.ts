@@ -60,6 +60,8 @@ export class RedisNodes {
   readonly lost = new Set<number>();
   /** These reach each other, but no other node. Their Docker goes on answering reads with what it knew. */
   cutOff: readonly RedisNode[] = [];
+  /** False while Swarm holds an election of its own. */
+  hasLeader = true;
   /** Called before and after each write to the record, and each command that changes a server's term or role. */
   onStep: (actor: RedisNode) => void = () => undefined;
   readonly #system: FakeSystem<Machine>;
@@ -301,7 +303,7 @@ export class RedisNodes {
       members.includes(each.address) && this.#reaches(node, each) ? each.address : [],
     );
     const key = `${node.address} ${call.line}`;
-    if (reachable.length > members.length / 2 && members.includes(node.address))
+    if (this.hasLeader && reachable.length > members.length / 2 && members.includes(node.address))
       this.#lastReads.set(key, structuredClone(this.swarm.answer(call, reachable)));
     else if (!this.cutOff.includes(node) || !call.line.startsWith('GET') || !this.#lastReads.has(key))
       refuse(500, 'rpc error: code = Unknown desc = The swarm does not have a leader.');

@@ -32,8 +32,6 @@ export function checkConfigKey(key: string, maxLength: number): string | undefin
 export function checkDomain(domain: string, maxLength: number): string | undefined {
   if (domain === '') return 'Enter a domain, such as www.example.com.';
   const wrong = /[^a-z0-9.-]/u.exec(domain)?.[0];
-  if (wrong !== undefined && wrong > '\x7f' && URL.canParse(`http://${domain}`))
-    return `Use the ASCII form of ${quoted(domain)}: ${new URL(`http://${domain}`).hostname}.`;
   if (wrong !== undefined) return `${quoted(wrong)} is not allowed. Use lowercase letters, digits, dashes and dots.`;
   return lengthProblem('The domain', domain, maxLength) ?? checkLabels(domain);
 }

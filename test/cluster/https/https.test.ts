@@ -11,6 +11,7 @@ import { addName } from '../rig/pebble';
 import { runSteps } from '../rig/steps.mjs';
 import { context } from '../rig/window';
 import { testFrameworks } from './frameworks';
+import { testOwnCertificate } from './ownCertificate';
 import { testProxies } from './proxies';
 import { app, domain, ELSEWHERE, NAME, REFUSED, SHARED, soon, startSite, type Site } from './site';
 
@@ -171,6 +172,9 @@ it('HTTPS', { concurrency: true, timeout: 900_000 }, async (story) => {
         t.test('behind a proxy', (each) => testProxies(each, site)),
         t.test('with a generated Dockerfile', (each) => testFrameworks(each, site)),
       ]),
+    ),
+    own: withHttps("the owner's certificate serves a wildcard, and gives way to an automatic one again", (t) =>
+      testOwnCertificate(t, site),
     ),
     renewal: withHttps('a certificate is renewed while its issuer is off, and no connection breaks', (t) =>
       testRenewal(t, site),

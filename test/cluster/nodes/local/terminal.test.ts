@@ -12,6 +12,7 @@ import { stage } from '../../rig/stage';
 import { runSteps } from '../../rig/steps.mjs';
 import { context, sharedCluster } from '../../rig/window';
 import { dumpsRows, givesWay, passesBytes, waitsForReader } from '../../terminal/data';
+import { keepsToItsApp } from '../../terminal/limitedKey';
 import { endsWithConnection, keepsPsqlFromNode, mendsRow, usesRepl } from '../../terminal/prompts';
 import { copiesToStaging, refusesCutDump, survivesDeadNodes } from '../../terminal/restores';
 import { aliasAt, filesOfShop, pipeThrough, type Ended } from '../../terminal/shell';
@@ -233,6 +234,10 @@ it('Apps are operated from a terminal', { timeout: 1_500_000 }, async (story) =>
     cutDump: {
       title: 'A dump that is cut off, incomplete or left by a killed ssh changes nothing',
       run: withRight((t) => refusesCutDump(t, cluster)),
+    },
+    limited: {
+      title: "Staging's key is refused by production in a push and in every command",
+      run: (t) => keepsToItsApp(t, cluster),
     },
     limit: {
       title: 'Followed logs leave room for another command, and end with the right',

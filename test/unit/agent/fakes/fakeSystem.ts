@@ -106,6 +106,7 @@ export class FakeSystem<M extends Machine> {
     this.replace(promises, 'writeFile', async ({ files }, file: string, text: string) => files.set(file, text));
     this.replace(promises, 'rm', async ({ files }, file: string) => files.delete(file));
     this.replace(promises, 'mkdir', async () => undefined);
+    this.replace(promises, 'mkdtemp', async (_, prefix: string) => `${prefix}temporary`);
     this.replace(fs, 'statfsSync', ({ freeBytes = 9e9 }) => ({ bavail: freeBytes / 1000, blocks: 1e7, bsize: 1000 }));
     this.replace(promises, 'open', async (machine, file: string) => {
       const text = read(machine, file);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseDomain } from '../../../../src/core/model/apps/domain';
-import { checkDomain } from '../../../../src/core/model/nameRules';
 
 describe('Domain of the platform', () => {
   it('A domain may have labels of digits only and two dashes in a row', () => {
@@ -56,8 +55,4 @@ describe('Domain of the platform', () => {
       assert.match('problem' in parsed ? parsed.problem : '', cause, given);
     }
   });
-});
-
-it("The refusal of an app's domain with an umlaut names its ASCII form", () => {
-  assert.match(checkDomain('bücher.example', 253) ?? '', /xn--bcher-kva\.example/);
 });

@@ -42,6 +42,21 @@ describe('A wildcard', { timeout: 120_000 }, () => {
     assert.equal(await answerOf('ann.shop.test', '/api/a'), '200 admin');
   });
 
+  it('is behind the password and the maintenance of its app', async (t) => {
+    const { router, routes, answerOf } = await startShop(t);
+    const [shop = assert.fail(), admin = assert.fail()] = routes;
+    const password = { text: 'right', open: [] };
+    const maintenance = { since: 1, key: 'AB'.repeat(16) };
+    for (const [gate, status] of [
+      [{ password }, '401'],
+      [{ maintenance }, '503'],
+    ] as const) {
+      await router.serve([{ ...shop, gate }, admin]);
+      for (const path of ['/', '/api/a', '/health-check']) assert.equal(await answerOf('ann.shop.test', path), status);
+      assert.equal(await answerOf('admin.shop.test'), '200 admin');
+    }
+  });
+
   it("serves its certificate, whose names may share a connection, but not for another app's name", async (t) => {
     const { router, routes, answerOf } = await startShop(t);
     const { bundleFor } = makeAuthority();

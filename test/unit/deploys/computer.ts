@@ -16,6 +16,7 @@ import { createAppOperations } from '../../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
 import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { createPlanOperations } from '../../../src/core/deploy/planOperations';
+import { createGitOperations } from '../../../src/core/git/gitOperations';
 import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import { createAsk } from '../../../src/core/operations/ask';
 import { OperationRunner } from '../../../src/core/operations/operationRunner';
@@ -127,6 +128,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     snapshot,
     runner,
     ...areas,
+    git: createGitOperations(all, apps.create),
     deploys: createDeployOperations(all, areas as never),
     refresh: async () => undefined,
     lessons: { reach: ignore },
@@ -164,6 +166,7 @@ export class Computer {
       return run(request, { ...caller, questions: { ...questions, confirmDraft } });
     };
     t.after(() => core.apps.dispose());
+    t.after(() => core.git.dispose());
     t.after(() => rmSync(this.home, { recursive: true }));
     mkdirSync(this.folder);
     this.git('init', '--quiet', '--initial-branch=main', '--template=');

@@ -12,7 +12,9 @@ import { OwnCertificates } from '../../../src/agent/https/ownCertificates';
 import { idOf, storeAccount, storePem, updateCertificate } from '../../../src/agent/https/store';
 import { DAY } from '../../../src/core/model/measures';
 import { appSettings } from '../../../src/ui/apps/appSettings';
+import { describeHttps } from '../../../src/ui/https/appHttps';
 import { addDomain, removeDomain } from '../../../src/ui/router/domains';
+import { domainsRow } from '../../../src/ui/router/domainsRow';
 import { Target } from '../../../src/ui/target';
 import { makeAuthority } from '../../certificates';
 import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
@@ -123,6 +125,26 @@ describe("The owner's certificate", () => {
     assert.deepEqual(await installed(), []);
   });
 
+  it("is shown in the app's row, and with the primary domain first in its Domains row", async (t) => {
+    const { computer, stdoutOf, bundleFor } = await shop(t);
+    for (const domain of ['a.test', 'z.test']) await stdoutOf(`domains:add ${domain}`);
+    const certificate = bundleFor(['*.shop.test', 'z.test'], { days: [-1, 9] });
+    await computer.call(appSettings, { app: 'shop', primaryDomain: 'z.test', certificate });
+    const { apps } = computer.core;
+    const [app = assert.fail()] = await apps.list(CLUSTER, CONTEXT.signal);
+    const snapshot = computer.core.snapshot() as never;
+    assert.deepEqual(describeHttps(snapshot, app), ['*.shop.test', 'own certificate expires soon']);
+    const rows = domainsRow(snapshot, app, await apps.readDetails(CLUSTER, 'shop', CONTEXT.signal)).children();
+    assert.deepEqual(
+      rows.map(({ facts }) => `${facts.label}: ${facts.description}`),
+      [
+        'z.test: primary · your certificate · expires 2027-01-10',
+        '*.shop.test: your certificate · expires 2027-01-10',
+        'a.test: redirects · no certificate: the cluster is not public',
+      ],
+    );
+  });
+
   it('gets one alert from 30 days before it expires', async (t) => {
     const { nodes, stdoutOf, bundleFor, state } = await shop(t);
     await stdoutOf('domains:add www.shop.test');
@@ -160,7 +182,10 @@ describe("The owner's certificate", () => {
     const { cluster, nodes, stdoutOf, bundleFor, state, installed } = await shop(t);
     await stdoutOf('certs:add', bundleFor(['*.shop.test']));
     const json = JSON.stringify(await cluster.onAgent(async () => describeCluster(await readState())));
-    const { format, apps: [saved = assert.fail()] } = parseContents(json);
+    const {
+      format,
+      apps: [saved = assert.fail()],
+    } = parseContents(json);
     assert.deepEqual([format, saved.domains], [2, ['*.shop.test']]);
     const before = (await state()).installed;
     const restore = () => cluster.onAgent((agent) => restoreInstalled(agent, 'shop', saved.certificates ?? []));

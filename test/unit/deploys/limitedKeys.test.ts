@@ -13,9 +13,11 @@ import { restoreGitKeys } from '../../../src/agent/restore/cluster/beginApp';
 import { parseCommandLine } from '../../../src/agent/terminal/parse';
 import { TerminalRequest } from '../../../src/agent/terminal/request';
 import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
+import { changeGitKeyRight } from '../../../src/ui/git/gitKeys';
+import { Target } from '../../../src/ui/target';
 import { linesFor } from '../../terminalLines';
 import { FakeCluster, UNREAD_STREAM } from '../agent/fakes/fakeCluster';
-import { CLUSTER, Computer, CONTEXT, textOf } from './computer';
+import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { deployed, Dockerfile } from './declaredSite';
 import { GIT_KEY } from './memoryCluster';
 import { openTerminal } from './terminal';
@@ -72,7 +74,14 @@ describe('A key for some apps', () => {
     const { production, stdoutOf, refusalOf } = await staging(t);
     for (const domain of ['*.shop.test', 'www.cafe.test'])
       await production.core.apps.addDomain(CLUSTER, 'shop', domain, CONTEXT);
-    for (const domain of ['*.shop.test', 'ann.shop.test', '*.cafe.test', 'cafe.test', 'a.www.cafe.test', 'shop.localhost'])
+    for (const domain of [
+      '*.shop.test',
+      'ann.shop.test',
+      '*.cafe.test',
+      'cafe.test',
+      'a.www.cafe.test',
+      'shop.localhost',
+    ])
       assert.match(await refusalOf(`domains:add ${domain}`), /overlaps with a domain/, domain);
     assert.match(await refusalOf('domains:remove www.cafe.test'), /staging has no domain/);
     await stdoutOf('domains:add *.myshop.test');
@@ -94,11 +103,32 @@ describe('A key for some apps', () => {
     ]) {
       computer.write({ 'deis.jsonc': JSON.stringify({ apps }) });
       const shown = await computer.push('staging').catch((error: Error) => [{ kind: 'error', text: error.message }]);
-      assert.ok(shown.some(({ kind }) => kind === 'error'), JSON.stringify([apps, shown]));
+      assert.ok(
+        shown.some(({ kind }) => kind === 'error'),
+        JSON.stringify([apps, shown]),
+      );
     }
     computer.write({ 'deis.jsonc': JSON.stringify({ apps: { main } }) });
     assert.match(textOf(await computer.push('staging')), /Released v\d of staging/);
     assert.deepEqual([cluster.record('shop'), cluster.record('shop-api')], before);
+  });
+
+  it('gets other apps from a program or the window, and keeps them when only its right changes', async (t) => {
+    const { computer } = await staging(t);
+    const change = (args: object) => computer.call(changeGitKeyRight, { fingerprint: GIT_KEY, ...args });
+    const right = () => computer.core.git.keysOf(CLUSTER)?.map(({ mayOperate = false, apps }) => [mayOperate, apps]);
+    await change({ apps: ['staging', 'later'] });
+    assert.deepEqual(right(), [[true, ['later', 'staging']]]);
+    await change({ mayOperate: false });
+    assert.deepEqual(right(), [[false, ['later', 'staging']]]);
+    await assert.rejects(change({ apps: [] }), /between 1 and 50 apps/);
+
+    const row = Object.assign(new Target(CLUSTER), { gitKey: GIT_KEY });
+    const shown = await computer.run(changeGitKeyRight, row, answering('Push to some', 'shop-api'));
+    assert.equal(shown[0]?.choices[0], 'Push to some apps…');
+    assert.match(textOf(shown), /can only push to shop-api on one/);
+    await computer.run(changeGitKeyRight, row, answering('Only push'));
+    assert.deepEqual(right(), [[false, undefined]]);
   });
 
   it('loses its open commands when it loses their app', async (t) => {

@@ -44,7 +44,12 @@ describe('App Settings and Trust Proxy', () => {
   const sent: object[] = [];
   const ask = async (_id: string, _ability: string, _name: string, input: { password?: string }) => {
     sent.push(input);
-    return { apps: ['shop'], links: ['https://shop.test/?key=A'], warnings: [], password: input.password && 'secret' };
+    return {
+      apps: ['shop'],
+      links: [{ app: 'shop', url: 'https://shop.test/?key=A' }],
+      warnings: [],
+      password: input.password && 'secret',
+    };
   };
   const core = { apps, plans, ask, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
   const operator = new LazyOperator(

@@ -99,18 +99,17 @@ async function waitForWorkers(agent: Agent, stream: Stream, paused: readonly App
   ]);
 }
 
-function listLinks(state: State, site: readonly AppRecord[], key: string): string[] {
-  const addresses = site.flatMap(({ name, settings }) => {
-    const own = ownAddresses(state, name);
+const listLinks = (state: State, site: readonly AppRecord[], key: string): ChangedModes['links'][number][] =>
+  site.flatMap(({ name: app, settings }) => {
+    const own = ownAddresses(state, app);
     // The other addresses redirect to that one.
     const primary = own.filter((address) => new URL(address).hostname === settings?.primaryDomain);
-    return primary.length > 0 ? primary : own;
+    return (primary.length > 0 ? primary : own).map((address) => ({ app, url: `${address}${OWNER_PATH}?key=${key}` }));
   });
-  return addresses.map((address) => `${address}${OWNER_PATH}?key=${key}`);
-}
 
 const warnOfAddresses = (state: State, site: readonly AppRecord[]): string[] => {
-  const served = site.filter(({ name, scale }) => 'web' in scale && ownAddresses(state, name).length > 0);
+  const mayHaveWeb = ({ scale }: AppRecord): boolean => 'web' in scale || Object.keys(scale).length === 0;
+  const served = site.filter((app) => mayHaveWeb(app) && ownAddresses(state, app.name).length > 0);
   return served.length < 2
     ? []
     : [

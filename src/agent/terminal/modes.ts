@@ -91,7 +91,7 @@ export async function changeModes(operation: Operation, request: ModeRequest): P
         return { lines: [`Paused the scheduled jobs and workers of ${site}.`] };
       case 'maintenance:on':
         note(`Closed ${site}, and paused the jobs and workers.${links.length > 0 ? ' To get in, open:' : ''}`);
-        return { lines: links };
+        return { lines: links.map(({ url }) => url) };
       case 'maintenance:off':
         return { lines: [`Ended the maintenance of ${site}.`] };
     }

@@ -40,7 +40,7 @@ export const MODE_STREAMS = {
     result: v.object({
       apps: v.array(v.string()),
       password: v.optional(v.string()),
-      links: v.array(v.string()),
+      links: v.array(v.object({ app: v.string(), url: v.string() })),
       warnings: v.array(v.string()),
     }),
   },

@@ -47,7 +47,7 @@ export const reportModes = (modes: AppModes | undefined, { password, links }: Ch
     modes: {
       ...modesForPrograms(modes),
       ...(password !== undefined && { newPassword: password }),
-      ...(links.length > 0 && { ownerLinks: links }),
+      ...(links.length > 0 && { ownerLinks: links.map(({ url }) => url) }),
     },
   };
 
@@ -134,8 +134,13 @@ async function offerLinks({ apps, links }: ChangedModes): Promise<void> {
     `Closed ${joinNames(apps)} for maintenance, and paused the jobs and workers.`,
     ...buttons,
   );
-  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.join('\n'));
-  if (chosen === 'Open as Owner') await vscode.env.openExternal(vscode.Uri.parse(links[0] ?? ''));
+  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.map(({ url }) => url).join('\n'));
+  if (chosen !== 'Open as Owner') return;
+  // Each app may have a domain of its own, and so needs its own cookie. The chosen app comes last, so that it ends up in front.
+  for (const app of apps.toReversed()) {
+    const link = links.find((each) => each.app === app);
+    if (link !== undefined) await vscode.env.openExternal(vscode.Uri.parse(link.url));
+  }
 }
 
 const QUESTIONS = { password: askAboutPassword, jobs: askAboutJobs, maintenance: askAboutMaintenance };

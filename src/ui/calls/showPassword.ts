@@ -4,8 +4,10 @@ import { showInfo } from '../dialogs';
 const COPY = 'Copy Password';
 
 /** The dialog is modal, because the password is shown only once, and a notification would soon hide itself. */
-export async function showPassword(site: string, password: string): Promise<void> {
-  const detail = `${password}\n\nVisitors enter it once, with any user name. It is shown only now, but App Settings can generate a new one.`;
+export async function showPassword(site: string, password: string, warnings: readonly string[] = []): Promise<void> {
+  const advice =
+    'Visitors enter it once, with any user name. It is shown only now, but App Settings can generate a new one.';
+  const detail = [password, advice, ...warnings].join('\n\n');
   if ((await showInfo(`Keep the password of ${site}.`, { modal: true, detail }, COPY)) === COPY)
     await vscode.env.clipboard.writeText(password);
 }

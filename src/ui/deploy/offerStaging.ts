@@ -18,5 +18,5 @@ export const stagingQuestions = (services: Services): NonNullable<DeployQuestion
     if (answer === undefined) throw cancelled();
     return answer === AS_COPY;
   },
-  showPassword: (app, password) => void showPassword(app, password),
+  showPassword: (app, password, warnings) => void showPassword(app, password, warnings),
 });

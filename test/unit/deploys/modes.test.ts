@@ -122,6 +122,14 @@ describe('A password', () => {
     assert.deepEqual(await works(), [false, false]);
   });
 
+  it('covers the first app again if that alone is destroyed and deployed anew', LEFT_TO_CI, async (t) => {
+    const { computer, set, modesOf } = await start(t);
+    const { modes } = await set({ password: true });
+    await computer.core.apps.destroy(CLUSTER, 'shop', CONTEXT);
+    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(modesOf('shop')?.password?.text, modes?.['newPassword'] ?? assert.fail());
+  });
+
   it('is set, given open paths and removed by a user', async (t) => {
     const { computer, modesOf } = await start(t, { isDeployed: false });
     const click = (...answers: string[]) =>
@@ -268,6 +276,20 @@ describe('A folder that runs, and is deployed under a second name', () => {
       ],
     );
     assert.equal(modesOf('shop'), undefined);
+  });
+
+  it('says what its pages need if they call an API at an address of its own', LEFT_TO_CI, async (t) => {
+    const { computer } = await withSecondName(t);
+    computer.write(fileOf({ public: true }));
+    assert.match(textOf(await computer.deployFromRow('staging', firstButton), 'dialog'), /must send cookies/);
+  });
+
+  it('keeps the password that it has already, and is still offered the pause', LEFT_TO_CI, async (t) => {
+    const { computer, set, modesOf, works } = await withSecondName(t);
+    const { modes } = await set({ password: true }, 'staging');
+    await computer.deployFromRow('staging', firstButton);
+    assert.equal(modesOf('staging-api')?.password?.text, modes?.['newPassword'] ?? assert.fail());
+    assert.deepEqual(await works('staging-api'), [false, false]);
   });
 
   it('is not deployed if it cannot be protected', async (t) => {

@@ -1,7 +1,8 @@
+import { hasGate, nameModes } from '../../../core/model/apps/modes';
 import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import type { ModesRecord } from '../../cluster/modesRecord';
-import type { ReleaseData } from '../../cluster/releaseRecord';
-import { readState } from '../../cluster/state';
+import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
+import { readState, type State } from '../../cluster/state';
 import { gateChangedAt } from '../../router/gates';
 import { findPlan } from '../releases/keptPlans';
 
@@ -12,19 +13,28 @@ function inherit(app: AppRecord, site: ModesRecord, isNew: boolean): AppRecord {
   return { ...app, modes: { ...modes, gateChangedAt: Math.max(Date.now(), gateChangedAt(app) + 1) } };
 }
 
+/** Those of the site's first app. If that is the new one, it was destroyed together with the plan, and the releases of the others still name it. */
+async function findSiteModes({ apps }: State, site: string, joining: string): Promise<ModesRecord | undefined> {
+  const withModes = apps.filter(({ name, modes }) => name !== joining && nameModes(modes).length > 0);
+  if (site !== joining) return withModes.find(({ name }) => name === site)?.modes;
+  for (const { modes, releases } of withModes)
+    if (hasGate(modes) && (await readRelease(releases[0])).build?.record?.site === site) return modes;
+  return undefined;
+}
+
 /**
- * The modes with which the processes of a change start. They may have changed during the build. An app that joins a site gets those of the
- * site's first app here, so it is covered from its first second.
+ * The modes with which the processes of a change start. They may have changed during the build. An app that joins a site gets that
+ * site's here, so it is covered from its first second.
  */
 export async function settleModes(
   { name, releases }: AppRecord,
   { before, data, isDeploy }: { before: ReleaseData; data: ReleaseData; isDeploy: boolean },
 ): Promise<ModesRecord | undefined> {
   const state = await readState();
-  const modesOf = (app: string | undefined) => state.apps.find((each) => each.name === app)?.modes;
   const isNew = releases.every(({ tag }) => tag === undefined);
   const site = data.build?.record?.site ?? findPlan(state, name)?.app;
-  const joins = isDeploy && site !== name && (isNew || data.build?.record?.site !== before.build?.record?.site);
-  const ofSite = joins ? modesOf(site) : undefined;
-  return ofSite === undefined ? modesOf(name) : (await updateApp(name, (app) => inherit(app, ofSite, isNew))).modes;
+  const joins = isDeploy && (isNew || (site !== name && data.build?.record?.site !== before.build?.record?.site));
+  const ofSite = joins && site !== undefined ? await findSiteModes(state, site, name) : undefined;
+  if (ofSite === undefined) return state.apps.find((each) => each.name === name)?.modes;
+  return (await updateApp(name, (app) => inherit(app, ofSite, isNew))).modes;
 }

@@ -32,7 +32,7 @@ export interface ChangedModes {
   /** Present if it was generated now. */
   readonly password?: string | undefined;
   /** They let the owner into the closed site, one for each address. */
-  readonly links: readonly string[];
+  readonly links: readonly { readonly app: string; readonly url: string }[];
   readonly warnings: readonly string[];
 }
 

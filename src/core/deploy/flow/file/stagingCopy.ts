@@ -18,7 +18,8 @@ function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top
   return flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
     const all = await flow.apps.list(id, context.signal);
     // A new try of a copy asks no more.
-    if (all.some((each) => each.id === named[0]?.name && each.modes?.password !== undefined)) return undefined;
+    const { password, areJobsOff } = all.find((each) => each.id === named[0]?.name)?.modes ?? {};
+    if (password !== undefined && areJobsOff === true) return undefined;
     const released = all.filter(({ structure }) => Object.keys(structure).length > 0);
     const running = await Promise.all(
       released.map(async ({ id: app }) => ({ app, ...(await flow.plans.read(id, app, context)) })),
@@ -48,9 +49,9 @@ export async function wantsStaging(flow: Flow, cluster: ClusterSnapshot, compare
 
 /** The apps exist, and the cluster has their plan, so one password covers them all. An error stops the deploy before its first build. */
 export async function protectCopy(flow: Flow, cluster: ClusterSnapshot, { app, named }: ComparedFile): Promise<void> {
-  const { password } = await flow.display.step(`Protecting ${app}`, async (context) => {
+  const { password, warnings } = await flow.display.step(`Protecting ${app}`, async (context) => {
     for (const { name } of named.slice(1)) await setModes(flow, cluster.id, name, { areJobsOff: true }, context);
-    return await setModes(flow, cluster.id, app, { password: 'new', areJobsOff: true }, context);
+    return await setModes(flow, cluster.id, app, { password: 'on', areJobsOff: true }, context);
   });
-  if (password !== undefined) flow.questions.staging?.showPassword(app, password);
+  if (password !== undefined) flow.questions.staging?.showPassword(app, password, warnings);
 }

@@ -92,9 +92,13 @@ export const HTTPS_CALLS = {
   disableHttps: { to: 'anyNode', waitsForQuorum: true, input: v.object({}), result: v.object({}) },
   /** It serves those of the app's domains that it covers. These two end when the reachable routers have the change. */
   addCertificate: { ...OF_OWN_CERTIFICATE, input: v.object({ app: AppName, pem: CertificateBundle }) },
-  /** Without `domain`, it removes all that the owner has added to the app. */
+  /** It removes the one that serves `domain`, or else all of the app. With its `expiresAt`, a repeated call leaves the one that has taken over. */
   removeCertificate: {
     ...OF_OWN_CERTIFICATE,
-    input: v.object({ app: AppName, domain: v.optional(validatedText(appDomainProblem)) }),
+    input: v.object({
+      app: AppName,
+      domain: v.optional(validatedText(appDomainProblem)),
+      expiresAt: v.optional(v.number()),
+    }),
   },
 } as const satisfies Calls;

@@ -11,7 +11,7 @@ export const InstalledRecord = v.looseObject({
   id: v.pipe(v.string(), v.hexadecimal()),
   /** All names of the certificate, so that it also serves a domain that the app gets later. */
   names: v.array(AppDomain),
-  /** Of two certificates for one name, the one that was added later is served. */
+  /** A certificate replaces earlier ones with the same names. */
   addedAt: v.number(),
   /** Since when its domains have had certificates without a gap. */
   since: v.number(),

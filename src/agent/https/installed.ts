@@ -5,7 +5,7 @@ import { domainsOfApp } from '../cluster/domainRecord';
 import type { InstalledRecord } from '../cluster/installedRecord';
 import type { State } from '../cluster/state';
 import { defaultHost } from '../router/routes';
-import { DAY } from '../system/timing';
+import { DAY, MINUTE } from '../system/timing';
 
 const WARNING_MS = 30 * DAY;
 
@@ -17,11 +17,26 @@ const ownerOf = (state: State, domain: string): string | undefined =>
   state.apps.find(({ name }) => defaultHost(state, name) === domain)?.name ??
   state.domains.find((each) => each.domain === domain)?.app;
 
-/** The one that was added last, also if it has expired. */
-export function installedFor(state: State, domain: string): InstalledRecord | undefined {
-  const covering = state.installed?.filter(({ names }) => names.some((name) => covers(name, domain))) ?? [];
-  return covering.filter(({ app }) => app === ownerOf(state, domain)).sort((a, b) => b.addedAt - a.addedAt)[0];
+/** Another certificate takes over shortly before this one expires, so that there is no gap. */
+export const isEnding = ({ expiresAt }: InstalledRecord): boolean => expiresAt < Date.now() + MINUTE;
+
+/** Those that could serve the domain, the best first: a valid one, then one with the exact name, then the one that was added last. */
+function candidatesFor(state: State, domain: string): InstalledRecord[] {
+  const rank = (each: InstalledRecord): number => (isEnding(each) ? 0 : 2) + Number(each.names.includes(domain));
+  return (state.installed ?? [])
+    .filter(({ names, app }) => names.some((name) => covers(name, domain)) && app === ownerOf(state, domain))
+    .sort((a, b) => rank(b) - rank(a) || b.addedAt - a.addedAt);
 }
+
+/** It may have expired. */
+export const installedFor = (state: State, domain: string): InstalledRecord | undefined =>
+  candidatesFor(state, domain)[0];
+
+/** It serves a domain, or will do so when an earlier certificate has expired. */
+export const isNeeded = (state: State, record: InstalledRecord): boolean =>
+  namesOfApp(state, record.app).some(
+    (domain) => candidatesFor(state, domain).find(({ addedAt }) => addedAt >= record.addedAt) === record,
+  );
 
 export const domainsServedBy = (state: State, { app, id }: InstalledRecord): string[] =>
   namesOfApp(state, app).filter((domain) => installedFor(state, domain)?.id === id);

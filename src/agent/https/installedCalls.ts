@@ -15,7 +15,7 @@ import { AgentError } from '../errors';
 import { waitForRouters } from '../router/waitForRouters';
 import { readIfPresent } from '../system/files';
 import { readBundle } from './bundle';
-import { domainsServedBy, installedFor, namesOfApp } from './installed';
+import { domainsServedBy, installedFor, isNeeded, namesOfApp } from './installed';
 import { checkPem } from './ownCertificates';
 import { activeAccount, describeCertificate } from './schedule';
 import { idOf, readPem } from './store';
@@ -40,7 +40,7 @@ export const removeInstalledOf = async (app: string): Promise<void> => removeAll
 /** Call it after a change of the app's domains or certificates, so that no key stays without a use. */
 export async function removeUnusedInstalled(app: string): Promise<void> {
   const state = await readState();
-  await removeAll(installedOf(state, app).filter((record) => domainsServedBy(state, record).length === 0));
+  await removeAll(installedOf(state, app).filter((record) => !isNeeded(state, record)));
 }
 
 async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
@@ -102,24 +102,32 @@ export async function addCertificate(
     throw refusal(
       "The routers can't use the certificate. Get one with SHA-256 and a key of at least 2,048 bits for RSA.",
     );
-  const staying = installedOf(state, app).filter((old) =>
-    domainsServedBy(state, old).some((each) => !domains.includes(each)),
-  );
-  if (staying.length >= MAX_OF_APP)
-    throw refusal(`${app} has ${MAX_OF_APP} certificates of your own, which is the limit. Remove one first.`);
   const id = idOf(pem);
+  const others = installedOf(state, app).filter((old) => old.id !== id);
   const hasGap = domains.some((domain) => describeCertificate(state, domain, time).expiresAt === undefined);
   // The clock of the node that has added an earlier one may be ahead.
-  const addedAt = Math.max(time, ...installedOf(state, app).map((old) => old.addedAt + 1));
-  await storeInstalled(
-    { kind: 'installedCertificate', app, id, names, addedAt, since: hasGap ? time : 0, expiresAt },
-    pem,
-  );
+  const addedAt = Math.max(time, ...others.map((old) => old.addedAt + 1));
+  const record = {
+    kind: 'installedCertificate' as const,
+    app,
+    id,
+    names,
+    addedAt,
+    since: hasGap ? time : 0,
+    expiresAt,
+  };
+  const after = { ...state, installed: [...others, record] };
+  if (others.filter((old) => isNeeded(after, old)).length >= MAX_OF_APP)
+    throw refusal(`${app} has ${MAX_OF_APP} certificates of your own, which is the limit. Remove one first.`);
+  await storeInstalled(record, pem);
   await removeUnusedInstalled(app);
-  if (owner.settings?.isPrivate !== true)
+  const later = domains.filter((domain) => installedFor(after, domain) !== record);
+  if (owner.settings?.isPrivate !== true && later.length < domains.length)
     await waitForRouters(agent.peers, app, ({ certificates }) => certificates?.includes(id) === true);
+  const kept =
+    later.length === 0 ? '' : ` Your earlier certificate for exactly ${joinNames(later)} is served until its own end.`;
   return {
-    message: `Installed the certificate for ${joinNames(domains)}. It expires on ${dayOf(expiresAt)}, and the cluster can't renew it.`,
+    message: `Installed the certificate for ${joinNames(domains)}. It expires on ${dayOf(expiresAt)}, and the cluster can't renew it.${kept}`,
     warning: isTrusted
       ? undefined
       : 'No public authority has issued the certificate, so browsers reject it unless they have its root.',
@@ -128,11 +136,13 @@ export async function addCertificate(
 
 export async function removeCertificate(
   { peers }: Agent,
-  { app, domain }: Input<'removeCertificate'>,
+  { app, domain, expiresAt }: Input<'removeCertificate'>,
 ): Promise<Result<'removeCertificate'>> {
   const state = await readState();
   const removed = installedOf(state, app).filter(
-    ({ names }) => domain === undefined || names.some((name) => covers(name, domain)),
+    (record) =>
+      domain === undefined ||
+      (record === installedFor(state, domain) && record.expiresAt === (expiresAt ?? record.expiresAt)),
   );
   if (removed.length === 0)
     return { message: `${app} has no certificate of your own${domain === undefined ? '' : ` for ${domain}`}.` };

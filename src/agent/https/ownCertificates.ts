@@ -7,8 +7,8 @@ import { certificateCheck } from '../router/haproxyConfig';
 import type { ServedCertificate, Tls } from '../router/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER, listFolder } from '../system/files';
 import { runProgram } from '../system/program';
-import { Changes, log, MINUTE, SECOND } from '../system/timing';
-import { installedFor, namesOfApp } from './installed';
+import { Changes, log, SECOND } from '../system/timing';
+import { installedFor, isEnding, namesOfApp } from './installed';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 import { placeholderFor, writePlaceholder } from './placeholder';
@@ -63,14 +63,13 @@ interface Wanted {
   readonly since: number;
 }
 
-/** The owner's certificate comes first. An ordered one takes over just before that expires, so that there is no gap. */
+/** The owner's certificate comes first. */
 function findWanted(state: State, domain: string): Wanted | undefined {
   const own = installedFor(state, domain);
   const { issued } = recordOf(state, domain);
   const onSince = activeAccount(state)?.onSince;
   const ordered = issued && { id: issued.id, since: Math.max(issued.since, onSince ?? 0) };
-  if (own === undefined || (ordered !== undefined && onSince !== undefined && own.expiresAt < Date.now() + MINUTE))
-    return ordered;
+  if (own === undefined || (ordered !== undefined && onSince !== undefined && isEnding(own))) return ordered;
   return { id: own.id, config: installedName(own), since: own.since };
 }
 

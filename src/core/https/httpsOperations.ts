@@ -4,7 +4,7 @@ import { required } from '../model/cluster/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/apps/appRules';
 import { invalidInput } from '../model/errors';
-import { bundleSizeProblem, findPlainValues, secureHostsOf } from '../model/apps/https';
+import { bundleSizeProblem, findPlainValues, secureHostsOf, type Certificate } from '../model/apps/https';
 import { hasLocalHttps } from '../model/cluster/names';
 import type { OperationContext } from '../model/cluster/requests';
 import { HTTPS_PORT } from '../model/network';
@@ -76,9 +76,11 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       await ensurePortIsOpen(id, context.signal);
       return await ask(id, 'https', 'addCertificate', { app, pem }, context).finally(() => onChange(id));
     },
-    /** Without `domain`, it removes all that the owner has added to the app. */
-    removeCertificate: (id: string, app: string, domain: string | undefined, context: OperationContext) =>
-      ask(id, 'https', 'removeCertificate', { app, domain }, context).finally(() => onChange(id)),
+    /** Without `only`, it removes all that the owner has added to the app. */
+    removeCertificate: (id: string, app: string, only: Certificate | undefined, context: OperationContext) =>
+      ask(id, 'https', 'removeCertificate', { app, domain: only?.domain, expiresAt: only?.expiresAt }, context).finally(
+        () => onChange(id),
+      ),
     disable: (id: string, signal: AbortSignal) => change(id, signal, (https, run) => https.disable(run)),
   };
 }

@@ -26,9 +26,9 @@ const add = ({ core, cluster, app }: FoundApp, pem: string) =>
     core.apps.https.addCertificate(cluster.id, app, pem, context),
   );
 
-const remove = ({ core, cluster, app }: FoundApp, domain?: string) =>
+const remove = ({ core, cluster, app }: FoundApp, only?: Certificate) =>
   withProgress(`Removing the certificate from ${app}`, (context) =>
-    core.apps.https.removeCertificate(cluster.id, app, domain, context),
+    core.apps.https.removeCertificate(cluster.id, app, only, context),
   );
 
 async function readChosenFiles(): Promise<string | undefined> {
@@ -51,7 +51,12 @@ async function changeAsChosen(found: FoundApp, certificates: readonly Certificat
   if (chosen?.domain !== undefined) {
     const detail = 'Its domains return to automatic certificates. A wildcard gets none, and loses HTTPS.';
     const isConfirmed = await confirm(`Remove your certificate for ${chosen.domain}?`, detail, 'Remove Certificate');
-    return isConfirmed ? await remove(found, chosen.domain) : undefined;
+    return isConfirmed
+      ? await remove(
+          found,
+          certificates.find(({ domain }) => domain === chosen.domain),
+        )
+      : undefined;
   }
   const pem = chosen && (await readChosenFiles());
   return pem === undefined ? undefined : await add(found, pem);

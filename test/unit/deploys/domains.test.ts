@@ -125,6 +125,18 @@ describe("The owner's certificate", () => {
     assert.deepEqual(await installed(), []);
   });
 
+  it("for an exact name outlasts the renewal of a wildcard's, which outlasts its removal", async (t) => {
+    const { stdoutOf, bundleFor, installed } = await shop(t);
+    await stdoutOf('domains:add www.shop.test');
+    await stdoutOf('certs:add', bundleFor(['*.shop.test']));
+    await stdoutOf('certs:add', bundleFor(['www.shop.test'], { days: [-1, 300] }));
+    assert.match(await stdoutOf('certs:add', bundleFor(['*.shop.test'])), /earlier certificate for exactly www/);
+    assert.deepEqual((await installed())?.sort(), ['*.shop.test', 'www.shop.test']);
+    assert.match(await stdoutOf('info'), /www\.shop\.test +your own, until 2027-10-28/);
+    await stdoutOf('certs:remove www.shop.test');
+    assert.deepEqual(await installed(), ['*.shop.test']);
+  });
+
   it("is shown in the app's row, and with the primary domain first in its Domains row", async (t) => {
     const { computer, stdoutOf, bundleFor } = await shop(t);
     for (const domain of ['a.test', 'z.test']) await stdoutOf(`domains:add ${domain}`);

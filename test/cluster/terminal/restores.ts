@@ -101,14 +101,10 @@ export async function refusesCutDump(t: TestContext, cluster: OpenCluster): Prom
   assert.deepEqual([/Warning: .*slip/.test(allowed.stderr), allowed.code], [true, 0], allowed.stderr);
 }
 
-/** One restore passes through a node that dies. Then the primary dies under another. */
+/** One restore passes through a node that dies. Then the primary dies under another. Both stay off. */
 export async function survivesDeadNodes(t: TestContext, cluster: OpenCluster): Promise<void> {
   const { primary, standby, other } = await findNodes(cluster);
   const { dump, assertUntouched } = await prepare(cluster, other.address);
-  t.after(async () => {
-    await Promise.all([standby, primary].map(({ id }) => containers.power(id, 'power_on')));
-    await waitForDatabase(cluster);
-  });
 
   async function killDuringRestore(host: string, victim: typeof primary) {
     const client = spawn('sh', ['-c', withProfile(host, `deis ${INTO_CACHE}`)]);
@@ -139,4 +135,11 @@ export async function survivesDeadNodes(t: TestContext, cluster: OpenCluster): P
     assert.equal(code, 0, stderr);
   });
   assert.equal(await sqlAsApp(cluster, 'shop.cache', CONTENT), await sqlAsApp(cluster, 'shop', CONTENT));
+}
+
+export async function powersOn(cluster: OpenCluster): Promise<void> {
+  await Promise.all((await nodesOf(cluster.id)).map(({ id }) => containers.power(id, 'power_on')));
+  await addOrders(cluster);
+  const { primary } = await waitForDatabase(cluster);
+  await eventually(async () => assert.equal(await sqlOn(cluster, primary, LOADING), ''));
 }

@@ -14,7 +14,7 @@ import { context, sharedCluster } from '../../rig/window';
 import { dumpsRows, givesWay, passesBytes, waitsForReader } from '../../terminal/data';
 import { keepsToItsApp } from '../../terminal/limitedKey';
 import { endsWithConnection, keepsPsqlFromNode, mendsRow, usesRepl } from '../../terminal/prompts';
-import { copiesToStaging, refusesCutDump, survivesDeadNodes } from '../../terminal/restores';
+import { copiesToStaging, powersOn, refusesCutDump, survivesDeadNodes } from '../../terminal/restores';
 import { aliasAt, filesOfShop, pipeThrough, type Ended } from '../../terminal/shell';
 
 const MAIL_KEY = 'mk_live_4f9a7c21e8';
@@ -281,6 +281,7 @@ it('Apps are operated from a terminal', { timeout: 1_500_000 }, async (story) =>
       title: 'A restore whose node or primary dies ends within a minute, changes nothing, and can be repeated',
       run: withRight((t) => survivesDeadNodes(t, cluster)),
     },
+    returned: { title: 'When those nodes are back, no half-loaded data is left', run: () => powersOn(cluster) },
     twoOff: {
       title: 'The form is repaired again with two nodes off',
       async run() {

@@ -111,7 +111,7 @@ export function parseContents(json: string): Contents {
   );
 }
 
-export async function readContents(repository: Repository, id: string): Promise<Contents> {
+export async function readContents(repository: Pick<Repository, 'readFile'>, id: string): Promise<Contents> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of repository.readFile(id, CONTENTS_FILE)) {

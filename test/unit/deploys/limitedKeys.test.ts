@@ -9,7 +9,7 @@ import { createGitRecord, keysOf, updateGit, type GitRecord } from '../../../src
 import { readState } from '../../../src/agent/cluster/state';
 import { createGitHandler } from '../../../src/agent/daemon/gitSocket';
 import { addGitKey, authorizedKeys, GIT_HANDLERS } from '../../../src/agent/git/keys';
-import { restoreGitKeys } from '../../../src/agent/restore/cluster/beginApp';
+import { restoreNewestGitKeys } from '../../../src/agent/restore/cluster/beginApp';
 import { parseCommandLine } from '../../../src/agent/terminal/parse';
 import { TerminalRequest } from '../../../src/agent/terminal/request';
 import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
@@ -180,13 +180,26 @@ describe('The limit of a key', () => {
     await assert.rejects(add(['shop']), /needs a newer agent on node-3/);
   });
 
-  it('comes back from a backup, in which an older agent finds no such key', async (t) => {
-    const { cluster, apps } = await withKey(t);
+  it('comes back also with a backup from before it, and an older agent finds no such key in a backup', async (t) => {
+    const { cluster, key, apps } = await withKey(t);
     await cluster.run(() => createAppRecord('staging'));
-    const contents = parseContents(JSON.stringify(await cluster.run(async () => describeCluster(await readState()))));
-    assert.deepEqual(contents.gitKeys, []);
-    await cluster.run(() => updateGit((record) => ({ ...record, revision: 0, keys: [], limits: [] })));
-    await cluster.run(async (agent) => restoreGitKeys(agent, await readState(), contents));
-    assert.deepEqual(await apps(), [['staging']]);
+    let newest = JSON.stringify(await cluster.run(async () => describeCluster(await readState())));
+    assert.deepEqual(parseContents(newest).gitKeys, []);
+    const earlier = { ...parseContents(newest), limitedGitKeys: [], gitKeys: [{ line: key, comment: 'ci' }] };
+    const backup = { id: 'earlier', cluster: 'old', takenAt: 1 };
+    const repository = {
+      listApps: async () => [{ ...backup, id: 'newest', takenAt: 2 }, backup],
+      async *readFile() {
+        yield Buffer.from(newest);
+      },
+    };
+    async function restore(): Promise<string[]> {
+      await cluster.run(() => updateGit((record) => ({ ...record, revision: 0, keys: [], limits: [] })));
+      return await cluster.run((agent) => restoreNewestGitKeys(agent, repository, backup, earlier));
+    }
+    assert.deepEqual([await restore(), await apps()], [[], [['staging']]]);
+    newest = 'damaged';
+    assert.match((await restore()).join(), /git keys are not restored/);
+    assert.deepEqual(await apps(), []);
   });
 });

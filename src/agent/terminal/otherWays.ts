@@ -30,9 +30,10 @@ const OTHER_WAYS: readonly (readonly [names: RegExp, advice?: string])[] = [
     '"deis info" lists the names of the values, and "deis config:export" prints them with their secrets.',
   ],
   [
-    /^(?:status|urls?|(?:ps|domains|cron|jobs|apps)(?::(?:info|list|report))?)$/,
-    '"deis apps" lists the apps, and "deis info" shows the addresses, processes and scheduled jobs of one.',
+    /^(?:status|urls?|(?:ps|domains|certs|cron|jobs|apps)(?::(?:info|list|report))?)$/,
+    '"deis apps" lists the apps, and "deis info" shows the addresses, certificates, processes and scheduled jobs of one.',
   ],
+  [/^certs:update$/, 'To replace a certificate, write: deis certs:add -a APP < bundle.pem'],
   [/^releases:rollback$/, 'To go back to an earlier release, write: deis rollback -a APP v7'],
   [
     /^maintenance(?::(?:enable|disable))?$/,

@@ -48,8 +48,9 @@ export async function testOwnCertificate(t: TestContext, site: Site): Promise<vo
   await eventually(async () => assert.equal((await ask(node, { headers: { host: CUSTOMER } })).answer, redirect));
   assert.match(await deis('info'), /Your certificate expires on[^]*\*\.customers\.test +your own, until/);
 
-  const line = first.key.split('\n')[3] ?? assert.fail();
-  const search = `journalctl --no-pager | grep -cF '${line}'; find /run/deis /var/lib/deis -path '*/certificates/*' -perm /077`;
+  // sudo logs this command, which must not match itself.
+  const line = first.key.split('\n')[3]?.replace(/./, '[$&]') ?? assert.fail();
+  const search = `journalctl --no-pager | grep -c '${line}'; find /run/deis /var/lib/deis -path '*/certificates/*' -perm /077`;
   assert.equal(await cluster.onNode(node.name, 'sudo', 'sh', '-c', search), '0');
 
   // No visitor is turned away while the certificates change.

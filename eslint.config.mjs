@@ -4,7 +4,7 @@ import security from 'eslint-plugin-security';
 import tseslint from 'typescript-eslint';
 import { noReadingMessages } from './scripts/lint/noReadingMessages.mjs';
 
-/** Who may import whom: ui -> core <- platforms, providers, adapters; the practice cloud stands apart (docs/architecture.md). */
+/** Who may import whom: ui -> core <- platforms, providers, adapters; the practice cloud stands apart (docs/development/architecture.md). */
 const forbid = (paths, patterns) => ({ 'no-restricted-imports': ['error', { paths, patterns }] });
 
 /** Of the practice cloud the extension may import `practice/src/protocol.ts` only. */

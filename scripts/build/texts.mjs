@@ -9,8 +9,8 @@ const LINK = /(!?)\[([^\]]*)\]\(([^)\s]+)\)/g;
 const isAbsolute = (target) => /^[a-z]+:/i.test(target);
 const resolve = (file, target) => path.posix.join(path.posix.dirname(file), target);
 
-/** Of no use without the code. */
-const ABOUT_THE_CODE = 'docs/architecture.md';
+/** The pages in docs/development are for contributors, and are not packaged. */
+const PAGE_OF_MANUAL = /^docs\/[^/]+\.md$/;
 
 /** The end of the address that GitHub gives a heading. */
 const slug = (heading) =>
@@ -83,7 +83,7 @@ function join(root, files, picturesUrl) {
 export function writeTexts(root, folder, picturesUrl) {
   const readme = readFileSync(path.join(root, 'README.md'), 'utf8');
   const linked = [...readme.matchAll(LINK)].map(([, , , target]) => target.split('#')[0]);
-  const manual = linked.filter((target) => /^docs\/.*\.md$/.test(target) && target !== ABOUT_THE_CODE);
+  const manual = linked.filter((target) => PAGE_OF_MANUAL.test(target));
   mkdirSync(folder, { recursive: true });
   writeFileSync(path.join(folder, 'README.md'), join(root, ['README.md', ...new Set(manual)], picturesUrl));
   writeFileSync(path.join(folder, 'CHANGELOG.md'), join(root, ['CHANGELOG.md']));

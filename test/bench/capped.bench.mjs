@@ -1,4 +1,4 @@
-/** The first deploy with a database, on nodes that each have a share of the processor. docs/performance.md has the method. */
+/** The first deploy with a database, on nodes that each have a share of the processor. docs/development/performance.md has the method. */
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 

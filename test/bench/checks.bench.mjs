@@ -1,4 +1,4 @@
-/** The cost of checking running apps. docs/performance.md has the figures. */
+/** The cost of checking running apps. docs/development/performance.md has the figures. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { buildAgent, buildExtension } from '../../scripts/build/build.mjs';

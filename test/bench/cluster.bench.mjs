@@ -1,4 +1,4 @@
-/** Swarm on real nodes, each figure beside the same work by plain `docker` commands. docs/performance.md has the method. */
+/** Swarm on real nodes, each figure beside the same work by plain `docker` commands. docs/development/performance.md has the method. */
 import { spawnSync } from 'node:child_process';
 import { whyNoMachines } from '../../scripts/base/needs.mjs';
 import { buildExtension } from '../../scripts/build/build.mjs';

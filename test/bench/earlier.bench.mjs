@@ -1,4 +1,4 @@
-/** A new cluster on this computer and its first deploy with a database, beside those of version 0.9.0. docs/performance.md has the method. */
+/** A new cluster on this computer and its first deploy with a database, beside those of version 0.9.0. docs/development/performance.md has the method. */
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 

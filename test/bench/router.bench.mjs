@@ -1,4 +1,4 @@
-/** What the router's rules cost. docs/performance.md has the method. */
+/** What the router's rules cost. docs/development/performance.md has the method. */
 import { existsSync } from 'node:fs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 

@@ -1,4 +1,4 @@
-/** One changed line in what create-t3-app makes. docs/performance.md has the method. */
+/** One changed line in what create-t3-app makes. docs/development/performance.md has the method. */
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 

@@ -1,4 +1,4 @@
-/** The cost of counting requests and keeping logs. docs/performance.md has the method. */
+/** The cost of counting requests and keeping logs. docs/development/performance.md has the method. */
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 

@@ -1,4 +1,4 @@
-/** The method and the totals of a run, as they stand in docs/tested.md. */
+/** The method and the totals of a run, as they stand in docs/development/tests.md. */
 import os from 'node:os';
 import { FAILURES } from './cells.mjs';
 

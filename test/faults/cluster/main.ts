@@ -1,4 +1,4 @@
-/** Runs in the rig: `main MINUTES SEED`. Prints its figures as JSON, and its progress to stderr. docs/tested.md has the method. */
+/** Runs in the rig: `main MINUTES SEED`. Prints its figures as JSON, and its progress to stderr. docs/development/tests.md has the method. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../src/core/model/errors';

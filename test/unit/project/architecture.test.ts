@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 
-const PAGE = readFileSync('docs/architecture.md', 'utf8');
+const PAGE = readFileSync('docs/development/architecture.md', 'utf8');
 const cellsOf = (line: string): string[] =>
   line
     .split('|')
@@ -18,7 +18,7 @@ const NAMES = rows.map(([, name = '']) => name);
 const pathOf = (place: string): string => (/^(src|test|practice)\//.test(place) ? place : `src/${place}`);
 const exists = (place: string): boolean => existsSync(pathOf(place)) || existsSync(`${pathOf(place)}.ts`);
 
-describe('The table of features in docs/architecture.md', () => {
+describe('The table of features in docs/development/architecture.md', () => {
   it('has a tick exactly where a layer has a folder or a file of that name', () => {
     assert.ok(LAYERS.includes('agent') && NAMES.includes('redis'));
     const ticked = rows.flatMap(([, name, ...cells]) =>
@@ -43,7 +43,7 @@ describe('The table of features in docs/architecture.md', () => {
   });
 });
 
-it('Every path in docs/architecture.md exists', () => {
+it('Every path in docs/development/architecture.md exists', () => {
   const paths = [...PAGE.matchAll(/`((?:src|test|ui|core|agent|protocol|platforms|providers|adapters)\/[\w./]+)`/g)];
 
   assert.deepEqual(

@@ -37,7 +37,7 @@ const findTokens = (folder: string, pattern: RegExp, allowed: readonly string[])
 /** The practice cloud simulates DigitalOcean. */
 const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/'];
 
-/** Where vendors are listed. docs/architecture.md refers to this list. */
+/** Where vendors are listed. docs/development/architecture.md refers to this list. */
 const LISTS_OF_VENDORS = [
   'core/model/machines/providers.ts',
   'providers/descriptors.ts',

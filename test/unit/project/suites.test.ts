@@ -88,7 +88,7 @@ describe('The table of suites', () => {
 
 describe('The table of promises', () => {
   it('names only tests that exist', () => {
-    const [, table = ''] = /## Promises(.*?)\n## /s.exec(readFileSync('docs/tested.md', 'utf8')) ?? [];
+    const [, table = ''] = /## Promises(.*?)\n## /s.exec(readFileSync('docs/development/tests.md', 'utf8')) ?? [];
     const places = table.split('\n').flatMap((row) => row.split('|')[2]?.match(/(?<=`)[\w/]+(?=`)/g) ?? []);
     const files = filesIn('test');
     const exists = (place: string) => files.some((file) => new RegExp(`^test/${place}(/|\\.test\\.)`).test(file));

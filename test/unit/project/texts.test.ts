@@ -52,13 +52,14 @@ describe("the texts of the extension's page in VS Code", () => {
     const missing = readdirSync('docs').filter(
       (name) => name.endsWith('.md') && !text.includes(`# <a id="page-${path.basename(name, '.md')}">`),
     );
-    assert.deepEqual(missing, ['architecture.md']);
+    assert.deepEqual(missing, []);
   });
 });
 
 // Packaging checks the headings that links name, but silently turns a link to a missing page into plain text.
 it('Every link in the manual leads to a page that exists', () => {
-  const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...readdirSync('docs').map((name) => `docs/${name}`)];
+  const docs = readdirSync('docs', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
+  const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...docs.map((name) => `docs/${name}`)];
   const broken = pages.flatMap((page) =>
     [...readFileSync(page, 'utf8').matchAll(/\]\(([\w./-]+\.md)[#)]/g)]
       .filter(([, target = '']) => !existsSync(path.join(path.dirname(page), target)))

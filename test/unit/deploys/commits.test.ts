@@ -83,6 +83,17 @@ for (const [way, release] of sample(Object.entries(WAYS), 2))
       });
   });
 
+describe("A program's deploy after a branch was deployed from a folder, and then squashed,", () => {
+  it('is released with a warning, because that commit can no longer be pulled', async (t) => {
+    const { ann, bob, live } = await team(t);
+    const branch = ann.commit({ code: 'branch' });
+    await WAYS.deploy(ann);
+    bob.commit({ code: 'squashed' });
+    assert.match(textOf(await bob.deployAsProgram('shop', '', {})), new RegExp(`does not contain commit ${branch}`));
+    assert.equal(live(), 'squashed');
+  });
+});
+
 describe('A deploy from the window', LEFT_TO_CI, () => {
   it('names its commit, and its uncommitted changes', async (t) => {
     const { ann, summary } = await team(t);

@@ -1,5 +1,5 @@
 /** Finds the commit that a deploy from this computer builds, and the work that it would undo. */
-import { contains, describeReleased, type History, type ReleasedCommit } from '../../model/deploys/commit';
+import { contains, describeReleased, isOlder, type History, type ReleasedCommit } from '../../model/deploys/commit';
 import type { AppToDeploy, Deploy, DeploySource, KeptOrigin } from '../../ports/apps';
 import type { DeployTools } from '../../ports/programs';
 
@@ -8,7 +8,7 @@ const GIT_MS = 30_000;
 export interface ComparedCommits extends Pick<Deploy, 'commit' | 'replacesImage'> {
   /** What the deploy may undo. A user is asked, and a program gets it as a warning. */
   readonly undone?: string;
-  /** The folder certainly lacks the commit that runs, so a program needs an order. */
+  /** The folder lacks a commit that it can pull, so a program needs an order. */
   readonly isStale?: boolean;
   /** A line for the deploy's output. */
   readonly note?: string;
@@ -39,7 +39,9 @@ function findUndone({ app, source }: AppToDeploy, running: ReleasedCommit, histo
   if (history === undefined) return unknown('Git is missing or finds no commit in this folder');
   const answer = contains(history, running);
   if (answer === 'unknown') return unknown('This clone is shallow');
-  if (answer === 'no') return { undone: `This folder does not contain ${named}.`, isStale: true };
+  // A commit that was deployed from a folder may have been squashed into a newer one since, so that it can't be pulled.
+  const isStale = running.clone === undefined || isOlder(history.head, running);
+  if (answer === 'no') return { undone: `This folder does not contain ${named}.`, isStale };
 
   if (running.hasChanges !== true || running.clone === history.head.clone) return {};
   const text = `${app} was last deployed with uncommitted changes from another clone, which this folder may lack.`;

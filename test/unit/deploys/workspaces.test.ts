@@ -72,8 +72,8 @@ describe('A build from the root that would take a member from the registry', () 
     }),
     'packages/shared/package.json': JSON.stringify({ name: 'shared', version }),
   });
-  const dockerfile = (copies: string): Files => ({
-    'apps/stock/Dockerfile': `FROM node\nWORKDIR /app\nCOPY package.json ./\nCOPY apps/stock/package.json apps/stock/\n${copies}\nRUN npm install\nCOPY . .\nEXPOSE 80\nCMD ["serve"]`,
+  const dockerfile = (copies: string, install = 'npm install'): Files => ({
+    'apps/stock/Dockerfile': `FROM node\nWORKDIR /app\nCOPY package.json ./\nCOPY apps/stock/package.json apps/stock/\n${copies}\nRUN ${install}\nCOPY . .\nEXPOSE 80\nCMD ["serve"]`,
   });
   const COPIES = 'COPY packages/shared/package.json packages/shared/';
 
@@ -93,6 +93,7 @@ describe('A build from the root that would take a member from the registry', () 
     'a range, although it has no version': listing('^1.0.0'),
     'a range, although it is a prerelease': listing('^1.0.0', '1.1.0-beta.1'),
     'a Dockerfile that copies it too late': dockerfile(''),
+    'an installation that follows a failed "npm ci"': dockerfile('', 'npm ci || npm install'),
     'an ignore file that excludes it': { ...dockerfile('COPY . .'), 'apps/stock/Dockerfile.dockerignore': 'packages' },
   }))
     it(`is refused for ${title}, also in a push`, async (t) => {
@@ -101,6 +102,13 @@ describe('A build from the root that would take a member from the registry', () 
       for (const error of await errors()) assert.match(error, STRANGER);
       assert.equal(cluster.builds, 1);
     });
+
+  it('goes on with "npm ci", which installs only what the lock file has', async (t) => {
+    const { computer, errors } = await running(t);
+    const lock = '{"packages":{"node_modules/shared": {"resolved": "packages/shared", "link": true}}}';
+    computer.write({ ...listing('*'), ...dockerfile('', 'npm ci --omit=dev'), 'package-lock.json': lock });
+    assert.deepEqual(await errors(), ['', '']);
+  });
 
   it('goes on if the member fits, or if the lock file has the published package', async (t) => {
     const { computer, errors } = await running(t);

@@ -29,7 +29,8 @@ function fits(range: string, { manifest }: Member): boolean {
 function listInstalls({ instructions, files }: Build): ((member: Member) => boolean)[] {
   const sent = new Set(files);
   return instructions.flatMap((step, index) => {
-    if (!installsPackages(step)) return [];
+    // `npm ci` installs only what the lock file has.
+    if (!installsPackages({ ...step, rest: step.rest.replaceAll(/\bnpm\W{1,4}ci\b/g, '') })) return [];
     const stages = readStages(instructions.slice(0, index));
     const stage = stages.at(-1);
     return ({ folder }: Member) => {

@@ -72,6 +72,16 @@ describe('A second copy of a site with an internal name', () => {
     assert.deepEqual(names(), ['shop']);
   });
 
+  it('is told that the cure also takes the name from the first copy', LEFT_TO_CI, async (t) => {
+    const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
+    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), /loses the name.*http:\/\/shop\.internal/);
+
+    computer.write(lone({}));
+    await computer.deployAsProgram('shop');
+
+    assert.equal(settings('shop').internalName, null);
+  });
+
   it('gets no new code in any of its apps if it runs already, until the cure', LEFT_TO_CI, async (t) => {
     const { cluster, computer } = await deployed(t, { ...CODE, ...fileOf() });
     await computer.deployAsProgram('staging');

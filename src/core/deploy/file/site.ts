@@ -1,6 +1,7 @@
 /** Tells which apps of a cluster belong to the file. */
 import { APP_FILE } from '../../model/apps/appFile';
 import { refuse } from '../../model/apps/appRules';
+import { internalAddress } from '../../model/cluster/names';
 import { appNameOf, mistakeAt, nameApps, type AppFile, type NamedApp } from './appFile';
 import { plannedApp, type KeptPlan } from '../../model/deploys/keptPlan';
 import type { LiveApp } from './fields';
@@ -60,5 +61,6 @@ export function withFreeName(
   if (plannedApp(kept, owner) !== undefined)
     return { app: others, warnings: [`${cause} Remove it from ${owner} in App Settings, and deploy again.`] };
   const cure = `Remove "internalName" from "${app.key}" in ${APP_FILE}. If code calls that name, give it the address in a value instead, as \${{${app.key}.internalUrl}}.`;
-  throw mistakeAt(file, ['apps', app.key, 'internalName'], `${cause} ${cure}`);
+  const ofOthers = `If ${owner} is deployed from this file too, it then loses the name, so first let other sites call ${internalAddress(owner)}.`;
+  throw mistakeAt(file, ['apps', app.key, 'internalName'], `${cause} ${cure} ${ofOthers}`);
 }

@@ -101,8 +101,6 @@ export function openImage(dockerfile: string, inContext = '') {
       /^(?:npx )?(?:serve (?:-s|dist|build)|http-server|vite preview)\b/.test(command),
     /** Whether the image has a value for this variable. */
     sets: (name: string): boolean => lineage.some(({ environment }) => environment.has(name)),
-    /** Those of its last stage, and of the stages that it starts from. */
-    instructions,
     /** Whether any stage gets the file. */
     copies: (file: string): boolean =>
       stages.some((_, index) => follow(stages.slice(0, index + 1), sent(file)).places.length > 0),

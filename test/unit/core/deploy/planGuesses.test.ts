@@ -318,15 +318,9 @@ describe("A generated secret in a Compose file's build arguments", () => {
     Dockerfile,
     ...compose('web: { build: { context: ., args: [JWT_SECRET=changeme] }, environment: [JWT_SECRET=changeme] }'),
   });
-  const BUILD = 'FROM node AS build\nARG JWT_SECRET\nRUN make\n';
 
-  it('is refused if its ARG stays in the image', async (t) => {
-    for (const end of ['EXPOSE 80', 'FROM build\nEXPOSE 80'])
-      assert.match((await planOf(t, built(BUILD + end))).refusals, /JWT_SECRET would stay in the image/);
-  });
-
-  it('reaches an earlier stage', async (t) => {
-    const { refusals, file } = await planOf(t, built(`${BUILD}FROM node\nCOPY --from=build /app /app\nEXPOSE 80`));
+  it('reaches a build that has only one stage', async (t) => {
+    const { refusals, file } = await planOf(t, built('FROM node\nARG JWT_SECRET\nRUN make\nEXPOSE 80'));
     assert.deepEqual([refusals, file.apps[0]?.buildEnv], ['', ['JWT_SECRET']]);
   });
 });

@@ -80,11 +80,12 @@ const base64Of = (value: string): string[] =>
     .map((skip) => Buffer.from(value).subarray(skip).toString('base64url'))
     .filter(({ length }) => length >= PART);
 
-/** A scheme such as "postgresql://" begins other URLs too, so it is hidden only with its whole value. */
+/** A scheme such as "postgresql://" begins other URLs too, so it is hidden only with what follows it in the value. */
 const SCHEME = /^[a-z][a-z\d+:]{0,40}:\/\//;
 
 function formsOf(value: string): string[] {
-  const rest = value.replace(SCHEME, '');
+  const schemeLength = SCHEME.exec(value)?.[0].length ?? 0;
+  const rest = value.slice(Math.max(0, schemeLength - PART + 1));
   const plain = [rest, ...rest.split('\n'), ...partsOf(value)].map((form) => clean(form).trim());
   const encoded = base64Of(value).flatMap((form) => [form, form.replaceAll('-', '+').replaceAll('_', '/')]);
   return [...plain, ...plain.map((form) => form.replaceAll(ESCAPE, decodeOne)), ...encoded];

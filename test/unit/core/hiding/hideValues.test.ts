@@ -60,6 +60,12 @@ describe('Hiding the values of an app', () => {
     assert.equal(hide(Object.values(values).slice(3).join(' , '), values), '[hidden] , [hidden] , [hidden]');
   });
 
+  it('hides the start of a password in a URL that was cut off, as PHP does in its frames', () => {
+    const values = { REDIS_URL: 'redis://:Zq7Xw4Kp9Lm2@10.1.2.3:6400', STORE: 'mysql://db:Hv3Tn8Rc@db.test/shop' };
+    const text = "#0 /app/a.php(5): connect('redis://:Zq7Xw4...', 'mysql://db:Hv3T...')";
+    assert.equal(hide(text, values), "#0 /app/a.php(5): connect('[hidden]...', '[hidden]...')");
+  });
+
   it('hides an ordinary word that is a secret, and any other word', () => {
     for (const [name, value, word = value] of [
       ['ADMIN_PASSWORD', 'production'],

@@ -17,7 +17,7 @@ import { PROGRAM } from '../redis/units';
 import { readDisk } from '../system/files';
 import { mustRun, type RunOptions } from '../system/program';
 import { isBusy, runUnlessAborted } from '../system/queue';
-import { every } from '../system/timing';
+import { sleep } from '../system/timing';
 import { fallBackTo } from '../system/unexpected';
 
 const SCRATCH = '/var/lib/deis-redis-scratch';
@@ -56,7 +56,9 @@ async function runCli({ login, signal }: Server, words: readonly string[], stdin
   const env = login ? { REDISCLI_AUTH: login.password } : {};
   const lines: string[] = [];
   // A load prints a line for each command that is refused.
-  const onLine = (line: string): void => void (lines.length < 200 && lines.push(line.trim()));
+  const onLine = (line: string): void => {
+    if (lines.length < 200) lines.push(line.trim());
+  };
   const explain = (last: string[]): AgentError => failure(words[0] === '--pipe' ? lines.slice(0, 1) : last);
   await runInBackground(['valkey-cli', '-e', ...target, ...words], { signal, env, stdin, onLine }, explain);
   return lines;
@@ -106,11 +108,11 @@ export const sendCommands = (server: Server, commands: readonly Command[]): Prom
 
 /** Gives the fields of `INFO persistence` once they include `wanted`. */
 async function waitForScratch(server: Server, wanted: string): Promise<string[]> {
-  for await (const _ of every(LOOK_MS, server.signal)) {
+  for (;;) {
     const fields = await runCli(server, ['INFO', 'persistence']).catch(fallBackTo<string[]>([]));
     if (fields.includes(wanted)) return fields;
+    await sleep(LOOK_MS, server.signal);
   }
-  return [];
 }
 
 /** Call it only within `withSavedKeys`, where the server starts empty. */

@@ -74,7 +74,10 @@ export const appSettings = appCommand(
     const name = call.target?.app?.setting ?? (await chooseSetting())?.name;
     if (name === undefined) return undefined;
     if (name === 'domains') return await addDomain(services, { ...call, target: appTarget(cluster, { name: app }) });
-    if (name === 'certificate') return await askForOwnCertificate(found, current.certificates);
+    if (name === 'certificate') {
+      await askForOwnCertificate(found, current.certificates);
+      return undefined;
+    }
     if (name === 'password' || name === 'jobs' || name === 'maintenance') {
       await askAndChangeMode(call, found, name, current.modes);
       return undefined;

@@ -17,7 +17,7 @@ const input = { app: 'shop', image: 'slow', changes: { values: {}, replaces: {},
 const push = {
   mayBegin: () => true,
   findChanges: () => undefined,
-  beforeRelease: async () => {},
+  beforeRelease: () => Promise.resolve(),
 };
 
 const DEPLOYS = {

@@ -68,7 +68,8 @@ async function splitPromoted(scene: Scene): Promise<void> {
   const { nodes, random, onSplit } = scene;
   const delay = (random() ** 2).toFixed(2);
   const offset = 1 + Math.floor(random() * (nodes.length - 1));
-  const holdMs = 15_000 + random() * 10_000;
+  // Long enough for the others to elect a primary, also if they have lost Swarm's leader.
+  const holdMs = 30_000 + random() * 10_000;
   const sideOf = (node: Container): Container[] => [
     node,
     nodes[(nodes.indexOf(node) + offset) % nodes.length] ?? assert.fail(),

@@ -1,7 +1,7 @@
 import { dayOf } from '../../core/model/apps/https';
 import { isWildcard, parentOf } from '../../core/model/apps/wildcards';
 import type { State } from '../cluster/state';
-import { describeExpiry, installedFor } from '../https/installed';
+import { describeExpiry, installedFor } from '../router/installed';
 import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
 import { allNames, planRoutes } from '../router/routes';
 import type { Check, Problem } from './alarms';

@@ -9,7 +9,7 @@ import { removeUnusedReleases } from '../cluster/releaseRecord';
 import { readState } from '../cluster/state';
 import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
-import { removeInstalledOf, removeUnusedInstalled } from '../https/installedCalls';
+import { removeInstalledOf, removeUnusedInstalled } from '../router/removeInstalled';
 import type { Input } from '../../protocol';
 import { defaultHost } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';

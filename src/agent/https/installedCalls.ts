@@ -10,12 +10,12 @@ import { installedName, InstalledRecord } from '../cluster/installedRecord';
 import { create, RECORD, update } from '../cluster/recordStore';
 import { readState, type State } from '../cluster/state';
 import { requireAgents } from '../cluster/versions';
-import { removeFromDocker } from '../docker/api';
 import { AgentError } from '../errors';
+import { installedOf, removeAll, removeUnusedInstalled } from '../router/removeInstalled';
 import { waitForRouters } from '../router/waitForRouters';
 import { readIfPresent } from '../system/files';
 import { readBundle } from './bundle';
-import { domainsServedBy, installedFor, isNeeded, namesOfApp } from './installed';
+import { domainsServedBy, installedFor, isNeeded, namesOfApp } from '../router/installed';
 import { checkPem } from './ownCertificates';
 import { activeAccount, describeCertificate } from './schedule';
 import { idOf, readPem } from './store';
@@ -27,21 +27,6 @@ const MAX_OF_APP = 20;
 const FEATURE = 'A certificate of your own';
 
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
-
-const installedOf = ({ installed = [] }: State, app: string): InstalledRecord[] =>
-  installed.filter((record) => record.app === app);
-
-async function removeAll(records: readonly InstalledRecord[]): Promise<void> {
-  for (const record of records) await removeFromDocker(`/configs/${installedName(record)}`);
-}
-
-export const removeInstalledOf = async (app: string): Promise<void> => removeAll(installedOf(await readState(), app));
-
-/** Call it after a change of the app's domains or certificates, so that no key stays without a use. */
-export async function removeUnusedInstalled(app: string): Promise<void> {
-  const state = await readState();
-  await removeAll(installedOf(state, app).filter((record) => !isNeeded(state, record)));
-}
 
 async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
   const name = installedName(record);

@@ -8,7 +8,7 @@ import type { ServedCertificate, Tls } from '../router/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER, listFolder } from '../system/files';
 import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';
-import { installedFor, isEnding, namesOfApp } from './installed';
+import { installedFor, isEnding, namesOfApp } from '../router/installed';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 import { placeholderFor, writePlaceholder } from './placeholder';

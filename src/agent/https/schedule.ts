@@ -5,7 +5,7 @@ import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/state';
 import type { Certificate } from '../../protocol/https';
 import { MINUTE, DAY } from '../system/timing';
-import { describeExpiry, installedFor } from './installed';
+import { describeExpiry, installedFor } from '../router/installed';
 
 /** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
 const PAUSES = [1, 5, 15, 45, 120] as const;

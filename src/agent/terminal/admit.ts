@@ -7,7 +7,7 @@ import { appsOfSite } from '../apps/releases/keptPlans';
 import type { State } from '../cluster/state';
 import { AgentError } from '../errors';
 import { beyondLimit, findKey, reaches, requireReach } from '../git/currentKey';
-import { namesOfApp } from '../https/installed';
+import { namesOfApp } from '../router/installed';
 import { suggest } from './parse';
 import type { CommandName, TerminalRequest } from './request';
 

@@ -9,7 +9,7 @@ import { addDomain, removeDomain } from '../apps/appCalls';
 import { domainsOfApp } from '../cluster/domainRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
-import { installedFor } from '../https/installed';
+import { installedFor } from '../router/installed';
 import { addCertificate, removeCertificate } from '../https/installedCalls';
 import { fallBackTo } from '../system/unexpected';
 import { timeOf } from './backupsAndJobs';

@@ -4,7 +4,7 @@ import { covers } from '../../core/model/apps/wildcards';
 import { domainsOfApp } from '../cluster/domainRecord';
 import type { InstalledRecord } from '../cluster/installedRecord';
 import type { State } from '../cluster/state';
-import { defaultHost } from '../router/routes';
+import { defaultHost } from './routes';
 import { DAY, MINUTE } from '../system/timing';
 
 const WARNING_MS = 30 * DAY;

@@ -151,6 +151,18 @@ describe('Adding a folder in a bucket', () => {
       assert.equal(copies(), 1);
     });
 
+    it('does not take an image that could not be read for one without files', async (test) => {
+      const { add, node, release, deployAgain, copies } = await withImage(test, 'file logo.png');
+      await add();
+      await release();
+      const { program } = node;
+      node.program = { output: 'Error: failed to create task\n', code: 1 };
+      await assert.rejects(deployAgain(), /files in \/data could not be listed/);
+      node.program = program;
+      await deployAgain();
+      assert.equal(copies(), 1);
+    });
+
     it('copies nothing in a restore', async (test) => {
       const { add, edit, release, deployAgain, copies } = await withImage(test, 'file logo.png');
       await edit({ restore: { cluster: 'old', stage: 'data' } });

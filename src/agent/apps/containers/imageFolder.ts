@@ -40,12 +40,18 @@ ${FIND_FILES} -print0 2> /dev/null | $B xargs -0 -r -n 10 -P 4 $B sh -c "$1" sh`
 export async function inspectImageAt(data: RunData, path: string, signal: AbortSignal) {
   const lines: string[] = [];
   const files = { count: 0, first: [] as string[], database: undefined as string | undefined };
-  await runImageScript(data, [INSPECT, path], signal, (line) => {
+  const code = await runImageScript(data, [INSPECT, path], signal, (line) => {
     const [, kind, name] = /^(file|sqlite) (.*)/.exec(line) ?? [];
     if (name === undefined) return void lines.push(line);
     if (files.count++ < MAX_SHOWN) files.first.push(`${path}/${name}`);
     if (kind === 'sqlite' || isSqliteName(name)) files.database ??= `${path}/${name}`;
   });
+  // The output has the app's values, so it is not quoted.
+  if (code !== 0)
+    throw new AgentError(
+      'failed',
+      `The image's files in ${path} could not be listed, because its container ended with code ${code}. Try again.`,
+    );
   const after = (word: string): string[] =>
     lines.flatMap((line) => (line.startsWith(word) ? line.slice(word.length) : []));
   const values = after('env ').map((line) => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')] as const);

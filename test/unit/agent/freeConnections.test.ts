@@ -112,11 +112,20 @@ describe('An app whose pools leave no room for new processes', () => {
       const { swarm } = shop;
       swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 ? 'Error: no license' : undefined });
       await assert.rejects(shop.set(), /v1 remains the current release\.$/);
+      assert.equal(swarm.serving('web').length, web);
       shop.startLeader();
       await shop.cluster.pass(60);
       const wanted = swarm.processes.filter(({ DesiredState }) => DesiredState === 'running');
       assert.deepEqual([wanted.length, swarm.serving('web').length, swarm.fewestServing], [web, web, web - 1]);
     });
+
+  it('says that an old process has not returned, if the others have taken its connections', async (t) => {
+    const shop = await withShop(t, SMALL);
+    await shop.leak('web', 0);
+    await shop.leak('web', 1);
+    shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? 'Error: no license' : undefined });
+    await assert.rejects(shop.set(), /But only 2 of 3 web processes run/);
+  });
 
   it('keeps all its processes if a new one fails while connections are free', async (t) => {
     const shop = await withShop(t, SPRING);

@@ -208,10 +208,12 @@ async function carryOut(
     await patiently(() => storeRelease(name, id, data), stream.signal);
   }
   let running: AppRecord;
+  let hasMadeRoom = false;
   try {
     const settle = () => settleModes(old, { before, data, isDeploy: what === 'deploy' });
     const current = { ...app, modes: await patiently(settle, stream.signal) };
-    running = await rollOutWithConnections(agent, stream, what, { old, app: current, data, startSeconds, checkLock });
+    const rollOut = { old, app: current, data, startSeconds, checkLock };
+    running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
     await edit(({ change, plan = running.plan, builtOn, checks, modes }) => ({
@@ -225,7 +227,7 @@ async function carryOut(
       modes,
     }));
   } catch (error) {
-    throw await undo(agent, stream, name, checkLock, error);
+    throw await undo(agent, stream, { name, checkLock, hasMadeRoom }, error);
   }
   await tidy(running).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
   await waitUntilRouted(agent, stream, running);

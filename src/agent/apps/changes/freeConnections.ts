@@ -78,7 +78,13 @@ async function replaceOneByOne(agent: Agent, stream: Stream, wanted: RollOut): P
 }
 
 /** Like `rollOutInTurn`. If a new process fails while the app is at its limit of connections, the old processes make room. */
-export async function rollOutWithConnections(agent: Agent, stream: Stream, what: ChangeKind, wanted: RollOut) {
+export async function rollOutWithConnections(
+  agent: Agent,
+  stream: Stream,
+  what: ChangeKind,
+  wanted: RollOut,
+  onMakeRoom: () => void,
+) {
   const { old, app } = wanted;
   const grown = Object.keys(app.scale).filter((type) => countOf(app, type) > countOf(old, type));
   if (what === 'scale' && grown.length > 0) await waitForStopped(agent, stream, old);
@@ -102,5 +108,6 @@ export async function rollOutWithConnections(agent: Agent, stream: Stream, what:
         `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
       );
   }
+  onMakeRoom();
   return await replaceOneByOne(agent, stream, { ...wanted, app: withRestart(app, added) });
 }

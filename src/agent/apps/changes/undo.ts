@@ -1,4 +1,5 @@
 /** Returns an app to the release that its record names. */
+import { joinNames } from '../../../core/model/format';
 import { readApp, type AppRecord } from '../../cluster/appRecord';
 import { readRelease, removeUnusedReleases, type ReleaseData } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';
@@ -24,6 +25,21 @@ const IDLE_MS = 5 * SECOND;
 /** The time for a rejected process to make room, besides the time that its successor has to start. */
 const ROOM_MS = 45 * SECOND;
 
+interface FailedChange {
+  readonly name: string;
+  readonly checkLock: () => Promise<unknown>;
+  /** It has stopped old processes before their successors ran, so they have to return. */
+  readonly hasMadeRoom: boolean;
+}
+
+/** What is still wrong when the return has stopped making progress. */
+interface Rest {
+  /** The number of rejected processes that run. */
+  readonly left: number;
+  /** The types that lack processes. */
+  readonly short: readonly { readonly type: string; readonly running: number; readonly count: number }[];
+}
+
 export async function tidy(app: AppRecord): Promise<void> {
   await removeServices(app.name, serviceTargets(app));
   await removeUnusedReleases(app.name);
@@ -40,19 +56,20 @@ async function readTypes(app: AppRecord) {
   return { tasks, types, rejected };
 }
 
-/** Gives the number of rejected processes that still run when the return has stopped making progress. */
 async function waitForReturn(
   agent: Agent,
   stream: Stream,
   { app, data, write }: { app: AppRecord; data: ReleaseData; write: (how: () => Promise<void>) => Promise<void> },
   known: readonly Task[],
-): Promise<number> {
+  hasMadeRoom: boolean,
+): Promise<Rest> {
   const limitMs = startSecondsOf(data.config, checkOf(app, data)) * SECOND + ROOM_MS;
   const ids = new Set(known.map(({ id }) => id));
   const blockades = new Blockades(agent);
   let idle = new Durations();
   let fewest = { count: Infinity, since: now() };
   let left = 0;
+  let short: Rest['short'] = [];
   for await (const waited of every(250, stream.signal)) {
     const { tasks, types, rejected } = await patiently(() => readTypes(app), stream.signal);
     for (const { id } of rejected) ids.add(id);
@@ -60,8 +77,13 @@ async function waitForReturn(
     left = tasks.filter(
       (task) => ids.has(task.id) && task.state === 'running' && agent.peers.answers(addressOf(agent, task) ?? ''),
     ).length;
-    if (left < fewest.count) fewest = { count: left, since: now() };
-    if (left === 0 || now() - fewest.since > limitMs) break;
+    short = types.flatMap(({ target: { type, count }, own }) => {
+      const running = own.filter(({ state }) => state === 'running').length;
+      return hasMadeRoom && running < count ? { type, running, count } : [];
+    });
+    const wrong = short.reduce((sum, { running, count }) => sum + count - running, left);
+    if (wrong < fewest.count) fewest = { count: wrong, since: now() };
+    if (wrong === 0 || now() - fewest.since > limitMs) break;
     if (waited < 250)
       stream.send({ event: 'step', step: 'undo', text: 'Replacing the processes of the failed change' });
 
@@ -73,44 +95,46 @@ async function waitForReturn(
     await write(() => applyServices(app, data));
     idle = new Durations();
   }
-  return left;
+  return { left, short };
 }
 
 /** Undefined if it is unknown how many rejected processes still run. */
 async function returnToRecord(
   agent: Agent,
   stream: Stream,
-  name: string,
-  checkLock: () => Promise<unknown>,
-): Promise<number | undefined> {
+  { name, checkLock, hasMadeRoom }: FailedChange,
+): Promise<Rest | undefined> {
   const write = (how: () => Promise<void>) => patiently(() => checkLock().then(how));
   const app = await patiently(() => readApp(name));
   const data = await patiently(() => readRelease(app.releases[0]));
   const { rejected } = await patiently(() => readTypes(app));
   await write(() => applyServices(app, data).then(() => tidy(app)));
   // After a cancellation, the leader sees to the rest.
-  return stream.signal.aborted ? undefined : await waitForReturn(agent, stream, { app, data, write }, rejected);
+  return stream.signal.aborted
+    ? undefined
+    : await waitForReturn(agent, stream, { app, data, write }, rejected, hasMadeRoom);
 }
 
-/** Undoes a change that has failed with `error`. Gives the error for the user, which says so if the change still has processes. */
-export async function undo(
-  agent: Agent,
-  stream: Stream,
-  name: string,
-  checkLock: () => Promise<unknown>,
-  error: unknown,
-): Promise<unknown> {
+function describeRest(rest: Rest | undefined): string | undefined {
+  const until = "until the cluster has replaced that change. Look at the app's processes and its log.";
+  if (rest === undefined) return `But processes of the failed change may still serve, ${until}`;
+  const { left, short } = rest;
+  if (left === 1) return `But one process of the failed change still serves, ${until}`;
+  if (left > 1) return `But ${left} processes of the failed change still serve, ${until}`;
+  if (short.length === 0) return undefined;
+  const counts = joinNames(short.map(({ type, running, count }) => `${running} of ${count} ${type} processes`));
+  return `But only ${counts} run, because those that made room have not started again. Look at the app's log. If they get no database connections, make the pools smaller, or run fewer processes.`;
+}
+
+/** Undoes a change that has failed with `error`. Gives the error for the user, which says so if the return is not complete. */
+export async function undo(agent: Agent, stream: Stream, change: FailedChange, error: unknown): Promise<unknown> {
   stream.send({ event: 'step', step: 'undo', text: 'Returning to the last release' });
-  const left = await returnToRecord(agent, stream, name, checkLock).catch((cause: unknown): undefined => {
-    log(`The leader will restore ${name}: ${messageOf(cause)}`);
+  const rest = await returnToRecord(agent, stream, change).catch((cause: unknown): undefined => {
+    log(`The leader will restore ${change.name}: ${messageOf(cause)}`);
   });
-  if (left === 0 || stream.signal.aborted || hasCode(error, 'interrupted') || hasCode(error, 'noQuorum')) return error;
-  const serving =
-    left === undefined
-      ? 'processes of the failed change may still serve'
-      : left === 1
-        ? 'one process of the failed change still serves'
-        : `${left} processes of the failed change still serve`;
-  const message = `${messageOf(error)} But ${serving}, until the cluster has replaced that change. Look at the app's processes and its log.`;
+  const note = describeRest(rest);
+  if (note === undefined || stream.signal.aborted || hasCode(error, 'interrupted') || hasCode(error, 'noQuorum'))
+    return error;
+  const message = `${messageOf(error)} ${note}`;
   return error instanceof AgentError ? error.withMessage(message) : new AgentError('failed', message);
 }

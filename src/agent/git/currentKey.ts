@@ -29,7 +29,7 @@ export const reaches = ({ apps }: GitKey, app: string): boolean => apps?.include
 export const beyondLimit = ({ apps = [] }: GitKey, cause: string): AgentError =>
   new AgentError(
     'invalidInput',
-    `This key is limited to ${joinNames(apps)}, ${cause}. To change its apps, run Change Git Key Permission in VS Code.`,
+    `This key is limited to ${joinNames(apps)}, ${cause}. To change its apps, right-click it under the cluster's Security row in VS Code, and choose Change Git Key Permission.`,
   );
 
 /** The refusal does not tell whether that app exists. @throws AgentError invalidInput */

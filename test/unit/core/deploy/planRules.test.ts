@@ -296,9 +296,9 @@ describe('The plan says only what it has checked', () => {
     }
   });
 
-  it('says that the build gets .env, unless it does not', async (t) => {
+  it('says that the build would get a committed .env, unless it would not', async (t) => {
     const says = async (files: Files) =>
-      /build gets \.env/.test((await planOf(t, { '.env': 'A=b', ...files })).warnings);
+      /If you commit \.env, the build gets/.test((await planOf(t, { '.env': 'A=b', ...files })).warnings);
     assert.deepEqual(
       [await says({}), await says({ '.dockerignore': '.env' }), await says({ Dockerfile: 'FROM a\nCOPY src .' })],
       [true, false, false],

@@ -122,7 +122,7 @@ describe('A file that the plan reads', () => {
       ),
     );
     assert.match(chosen, /"jobs".*"stopSeconds": 90 [^]*"worker".*"stopSeconds": 600 /);
-    assert.match(leftOut, /of web, .* at most 30 seconds[^]*of worker, .* at most 600 seconds/);
+    assert.match(leftOut, /of web, .* without "stopSeconds" .* 30 seconds[^]*of worker, .* at most 600 seconds/);
   });
 
   it('keeps the usual Compose file below one that only adds to it', async (t) => {

@@ -27,6 +27,8 @@ const Store = v.looseObject({
   generation: Word,
   /** Absent during an election. `runId` names the primary's process, because a later one may have other data. */
   elected: v.optional(v.looseObject({ address: Address, runId: v.string() })),
+  /** During an election and its term: the last primaries that answered, but served nothing. Their relay may be broken. */
+  passedOver: v.optional(v.array(Address)),
   /** The members that have not had a copy yet, each with the term that added it. */
   newcomers: v.optional(v.record(v.string(), v.number())),
 });

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import type { RedisCopy, Store, Vote } from '../cluster/redisRecord';
+import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 import { send, fieldsOf, mustSend, settingOf, type Login, type Reply } from './client';
@@ -79,8 +80,12 @@ export class OwnParts {
     }
     await writeSettings(store, 'server', serverSettings(store, this.address));
     await writeSettings(store, 'relay', relaySettings(store, this.address));
-    // After a reload, HAProxy would no longer cut the older sessions of a former primary.
-    if (await writeSettings(store, 'proxy', proxySettings)) await control('restart', store.id, 'proxy');
+    if (proxySettings === (await readIfPresent(fileOf(store, 'proxy')))) return;
+    // After a reload, HAProxy would no longer cut the older sessions of a former primary. It stops before its file changes, so that an
+    // agent that dies here leaves no proxy running with the former settings.
+    await control('stop', store.id, 'proxy');
+    await writeSettings(store, 'proxy', proxySettings);
+    await control('start', store.id, 'proxy');
   }
 
   async start(store: Store, wanted: readonly Part[]): Promise<void> {
@@ -130,7 +135,7 @@ export class OwnParts {
     return canWrite ? {} : { problem: "it can't write to the disk. Free some space there." };
   }
 
-  /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */
+  /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data, or by a new member. */
   async #revive(store: Store, primary: string | undefined): Promise<void> {
     this.#silent.longerThan(0, []);
     this.#firstLoader = undefined;
@@ -139,7 +144,8 @@ export class OwnParts {
     await control('stop', store.id, 'server');
     const files = logFolderOf(store);
     const aside = `${folderOf(store)}/aside`;
-    if (primary !== undefined && primary !== this.address && existsSync(files)) {
+    const isSpare = (primary ?? this.address) !== this.address || this.address in (store.newcomers ?? {});
+    if (isSpare && existsSync(files)) {
       await rm(aside, { recursive: true, force: true });
       await rename(files, aside);
     }

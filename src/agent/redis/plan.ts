@@ -24,11 +24,13 @@ export interface NodeSeen {
   readonly knowsTerms: boolean;
 }
 
+type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'elected' | 'passedOver' | 'newcomers'>;
+
 /** It is carried out when the same `reason` has held for `afterMs`. */
 export interface Plan {
   readonly reason: string;
   readonly afterMs: number;
-  readonly change: Partial<Pick<Store, 'term' | 'generation' | 'members' | 'elected' | 'newcomers'>>;
+  readonly change: Partial<Decided>;
 }
 
 export interface Seen {
@@ -51,7 +53,7 @@ function nextTerm(
   old: Pick<Store, 'term' | 'members' | 'newcomers'>,
   recoveredAt: number,
   members = old.members,
-): Pick<Store, 'term' | 'generation' | 'members' | 'elected' | 'newcomers'> {
+): Decided {
   const term = Math.max((old.term ?? 0) + 1, recoveredAt);
   const newcomers = members.flatMap((address) => {
     const since = old.members.includes(address) ? old.newcomers?.[address] : term;
@@ -62,6 +64,7 @@ function nextTerm(
     generation: newId(),
     members: members.toSorted(),
     elected: undefined,
+    passedOver: undefined,
     newcomers: Object.fromEntries(newcomers),
   };
 }
@@ -75,17 +78,18 @@ const votersOf = ({ id, members, generation }: Store, nodes: readonly NodeSeen[]
 
 /**
  * Among equal stamps, the others can follow the copy with the highest offset without getting all its data. Under Sentinels, that copy may
- * also have acknowledged writes after its stamp, so it wins even if it is unfit.
+ * also have acknowledged writes after its stamp, so there the offset counts first.
  */
 const newestFirst = (a: Voter, b: Voter): number =>
   (b.stamp?.term ?? -1) - (a.stamp?.term ?? -1) ||
   (b.stamp?.count ?? 0) - (a.stamp?.count ?? 0) ||
-  (a.stamp?.term === 0 ? 0 : Number(b.isFit) - Number(a.isFit)) ||
+  (a.stamp?.term === 0 ? b.offset - a.offset : 0) ||
+  Number(b.isFit) - Number(a.isFit) ||
   b.offset - a.offset;
 
 function choosePrimary(store: Store, nodes: readonly NodeSeen[]): Plan[] {
-  const { members, term, newcomers = {} } = store;
-  const voters = votersOf(store, nodes);
+  const { members, term, newcomers = {}, passedOver = [] } = store;
+  const voters = votersOf(store, nodes).map((each) => ({ ...each, isFit: each.isFit && !passedOver.includes(each.address) }));
   const isMajority = (some: readonly Voter[]): boolean => some.length >= quorumSize(members.length);
   const elect = (among: readonly Voter[], afterMs: number, reason: string): Plan[] =>
     among
@@ -116,10 +120,11 @@ function replacePrimary(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   const voters = votersOf(store, nodes);
   if (voters.length < quorumSize(store.members.length) || !voters.some(({ canWrite }) => canWrite)) return [];
   const primary = voters.find(({ runId }) => runId === store.elected?.runId);
-  const change = nextTerm(store, recoveredAt);
+  const hasBegun = primary?.stamp?.term === store.term;
+  const passedOver = [hasBegun ? [] : (store.passedOver ?? []), primary?.address ?? []].flat().slice(-2);
+  const change = { ...nextTerm(store, recoveredAt), passedOver };
   if (primary?.canWrite === true && primary.isCopying)
     return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
-  const hasBegun = primary?.stamp?.term === store.term;
   const seconds = primary?.canWrite === true ? (hasBegun ? 6 : 15) : 3;
   return [{ reason: 'its primary takes no writes', afterMs: seconds * SECOND, change }];
 }
@@ -150,6 +155,8 @@ function improve(store: Store, { nodes, recoveredAt }: Seen, wanted: readonly st
 /** The first term ends the time of the Sentinels. Its election waits for every copy, so it is best held while all are there. */
 export function planFirstTerm(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   if (nodes.length === 0 || !nodes.every(({ knowsTerms }) => knowsTerms)) return [];
+  // The nodes that Recover Quorum has left out may return with older agents, and would outvote so few.
+  if (recoveredAt > 0 && nodes.length < 3) return [];
   if (store.elected === undefined)
     return [{ reason: 'it is new', afterMs: 0, change: nextTerm({ members: [] }, recoveredAt, store.members) }];
   const isSettled = store.members.every((member) =>
@@ -181,5 +188,8 @@ export function planStore(store: Store, seen: Seen): Plan[] {
     .map(({ address }) => address)
     .toSorted()
     .join(', ')} are left`;
-  return [{ reason, afterMs: MINUTE, change: nextTerm(store, recoveredAt, survivors) }];
+  // A survivor whose server does not start is added anew, so that it may give up its files.
+  const voting = votersOf(store, nodes).map(({ address }) => address);
+  const kept = voting.length > 0 && left.length < quorumSize(members.length) ? voting : members;
+  return [{ reason, afterMs: MINUTE, change: nextTerm({ ...store, members: kept }, recoveredAt, survivors) }];
 }

@@ -50,6 +50,14 @@ const FAULTS = {
 } satisfies Record<string, (cluster: RedisNodes, node: RedisNode) => void>;
 const { 'loses its agent': killAgent, ...OF_PRIMARY } = FAULTS;
 
+function recover(cluster: RedisNodes, gone: readonly RedisNode[]): void {
+  for (const node of gone) {
+    cluster.powerOff(node, 0);
+    cluster.remove(node);
+  }
+  cluster.putRecord('deis.cluster', { kind: 'cluster', secret: 'a', recoveredAt: Date.now() });
+}
+
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 /** An election has about as many steps. */
 const STEPS = 30;
@@ -91,6 +99,14 @@ describe('A Redis on five nodes', () => {
       for (const node of failed) cluster.mend(node);
       await settle(cluster);
     });
+
+  it('passes over two nodes whose relays are broken', async (test) => {
+    const { cluster, primary } = await start(test);
+    primary.hasBrokenRelay = true;
+    await cluster.pass(15, () => cluster.primary !== undefined && cluster.primary !== primary);
+    Object.assign(cluster.primary ?? {}, { hasBrokenRelay: true });
+    await assertWritesWithin(cluster, 30);
+  });
 
   it('elects nothing while all agents are down or restart, and goes on taking writes', async (test) => {
     const { cluster } = await start(test);
@@ -208,18 +224,22 @@ describe('The members of a Redis', () => {
     await assertWritesWithin(cluster, 15);
   });
 
+  it('get a primary after Recover Quorum although one of two survivors has a damaged log', async (test) => {
+    const { cluster, primary, replicas } = await start(test);
+    cluster.damageLog(replicas[0]);
+    recover(cluster, replicas.slice(1));
+    await assertWritesWithin(cluster, 150);
+    assert.equal(cluster.primary, primary);
+  });
+
   for (const count of [1, 2])
     it(`shrink to the ${count} left by Recover Quorum, whose writes no returning node undoes`, async (test) => {
       const { cluster, replicas } = await start(test);
       const left = replicas.slice(0, count);
       const gone = cluster.nodes.filter((node) => !left.includes(node));
-      for (const node of gone) {
-        cluster.powerOff(node, 0);
-        cluster.remove(node);
-        // The lost nodes have held more elections.
-        node.disk = [{ number: 0, stamp: '99:1' }];
-      }
-      cluster.putRecord('deis.cluster', { kind: 'cluster', secret: 'a', recoveredAt: Date.now() });
+      recover(cluster, gone);
+      // The lost nodes have held more elections.
+      for (const node of gone) node.disk = [{ number: 0, stamp: '99:1' }];
       await assertWritesWithin(cluster, 75);
       for (const node of gone) {
         node.speed = 0.2;
@@ -233,6 +253,23 @@ describe('The members of a Redis', () => {
 describe('A Redis with Sentinels', () => {
   const hasSentinel = ({ files }: RedisNode): boolean =>
     [...files.keys()].some((file) => file.endsWith('sentinel.conf'));
+
+  it('moves although one node has a full disk', async (test) => {
+    const { cluster, primary } = await start(test, { agentVersion: 9 });
+    FAULTS['has a full disk'](cluster, primary);
+    await cluster.pass(2);
+    for (const node of cluster.nodes) node.agentVersion = 10;
+    await assertWritesWithin(cluster, 15);
+    assert.equal(cluster.store.term, 1);
+  });
+
+  it('keeps them after Recover Quorum, while older agents could return as a majority', async (test) => {
+    const { cluster, replicas } = await start(test, { agentVersion: 9 });
+    recover(cluster, replicas.slice(1));
+    for (const node of cluster.nodes) node.agentVersion = 10;
+    await cluster.pass(30);
+    assert.deepEqual([cluster.store.members.length, cluster.store.term], [2, undefined]);
+  });
 
   it('keeps them while a node with an older agent is down, and then moves with the writes that only its primary has', async (test) => {
     const { cluster, replicas } = await start(test, { agentVersion: 9 });

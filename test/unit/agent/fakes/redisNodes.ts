@@ -16,12 +16,13 @@ import { keepRedis } from '../../../../src/agent/redis/keepRedis';
 import { PROGRAM } from '../../../../src/agent/redis/units';
 import { transport, type RequestOptions } from '../../../../src/agent/system/http';
 import { Changes, now, repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
-import { REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../../../src/protocol/redis';
+import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../../../src/protocol/redis';
 import { FakeSwarm, Refusal, refuse, type Call } from './fakeDocker';
 import { FakeSystem, type Machine } from './fakeSystem';
 import { FakeValkey, type Write } from './fakeValkey';
 
 const SETTINGS = `${REDIS_SETTINGS}/shop-1`;
+const DAMAGED_LOG = `${REDIS_FOLDER}/shop-1/appendonlydir`;
 const TICK_MS = 250;
 
 /** One process of a node's agent. */
@@ -46,6 +47,7 @@ export class RedisNode {
     [PROGRAM, REDIS_SETTINGS, `${SETTINGS}/valkey-server`, `${SETTINGS}/valkey-sentinel`].map((file) => [file, '']),
   );
   readonly commands: string[] = [];
+  hasBrokenRelay = false;
   /** Its Docker does not count for Swarm. */
   isOff = false;
 
@@ -154,6 +156,12 @@ export class RedisNodes {
     node.server = undefined;
   }
 
+  /** Its server does not start until the agent has set the log aside. */
+  damageLog(node: RedisNode): void {
+    Object.assign(node, { server: undefined, disk: [] });
+    node.files.set(DAMAGED_LOG, '');
+  }
+
   powerOff(node: RedisNode, forgets?: number): void {
     node.isOff = true;
     for (const key of this.#lastReads.keys()) if (key.startsWith(`${node.address} `)) this.#lastReads.delete(key);
@@ -191,13 +199,13 @@ export class RedisNodes {
   #isServing(node: RedisNode): boolean {
     const { server } = node;
     if (server === undefined || server.follows !== undefined || server.isStalled || server.hasFullDisk) return false;
-    return this.#replicasOf(node).length >= server.neededReplicas;
+    return !node.hasBrokenRelay && this.#replicasOf(node).length >= server.neededReplicas;
   }
 
   #tick(): void {
     for (const node of this.nodes) {
       const file = node.files.get(`${SETTINGS}/server.conf`);
-      if (file !== undefined) node.server ??= new FakeValkey(`run${++this.#count}`, file, node.disk);
+      if (file !== undefined && !node.files.has(DAMAGED_LOG)) node.server ??= new FakeValkey(`run${++this.#count}`, file, node.disk);
       this.#replicate(node);
       this.#hear(node);
     }

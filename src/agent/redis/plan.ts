@@ -89,7 +89,10 @@ const newestFirst = (a: Voter, b: Voter): number =>
 
 function choosePrimary(store: Store, nodes: readonly NodeSeen[]): Plan[] {
   const { members, term, newcomers = {}, passedOver = [] } = store;
-  const voters = votersOf(store, nodes).map((each) => ({ ...each, isFit: each.isFit && !passedOver.includes(each.address) }));
+  const voters = votersOf(store, nodes).map((each) => ({
+    ...each,
+    isFit: each.isFit && !passedOver.includes(each.address),
+  }));
   const isMajority = (some: readonly Voter[]): boolean => some.length >= quorumSize(members.length);
   const elect = (among: readonly Voter[], afterMs: number, reason: string): Plan[] =>
     among

@@ -82,10 +82,9 @@ async function write(file: string, text: string, mode?: number): Promise<boolean
   return true;
 }
 
-export async function writeSettings(store: Store, part: Part, text: string): Promise<boolean> {
+export async function writeSettings(store: Store, part: Part, text: string): Promise<void> {
   const hasChanged = await write(fileOf(store, part), text, 0o640);
   if (hasChanged && part === 'sentinel') await mustRun(['chown', '-h', userOf(store), fileOf(store, part)]);
-  return hasChanged;
 }
 
 const mounts = pLimit(1);

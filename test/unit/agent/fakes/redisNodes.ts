@@ -205,7 +205,8 @@ export class RedisNodes {
   #tick(): void {
     for (const node of this.nodes) {
       const file = node.files.get(`${SETTINGS}/server.conf`);
-      if (file !== undefined && !node.files.has(DAMAGED_LOG)) node.server ??= new FakeValkey(`run${++this.#count}`, file, node.disk);
+      if (file !== undefined && !node.files.has(DAMAGED_LOG))
+        node.server ??= new FakeValkey(`run${++this.#count}`, file, node.disk);
       this.#replicate(node);
       this.#hear(node);
     }

@@ -59,7 +59,8 @@ export async function askPrimary({ agent, stream, state }: Operation, question: 
     headers: { authorization: state.cluster?.secret ?? '', ...(body && { connection: 'keep-alive' }) },
     ...(body && { method: 'POST' as const, body }),
     signal: stream.signal,
-    idleMs: 30 * SECOND,
+    // While a write is stuck, Node waits twice this long.
+    idleMs: (body === undefined ? 30 : 20) * SECOND,
     waitsForReader: true,
   };
   try {

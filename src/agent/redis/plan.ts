@@ -191,8 +191,9 @@ export function planStore(store: Store, seen: Seen): Plan[] {
     .map(({ address }) => address)
     .toSorted()
     .join(', ')} are left`;
-  // A survivor whose server does not start is added anew, so that it may give up its files.
-  const voting = votersOf(store, nodes).map(({ address }) => address);
-  const kept = voting.length > 0 && left.length < quorumSize(members.length) ? voting : members;
+  // A survivor whose server does not start is added anew, so that it may give up its files. Another must have data for that.
+  const voters = votersOf(store, nodes);
+  const hasData = voters.some(({ stamp }) => stamp !== undefined);
+  const kept = hasData && left.length < quorumSize(members.length) ? voters.map(({ address }) => address) : members;
   return [{ reason, afterMs: MINUTE, change: nextTerm({ ...store, members: kept }, recoveredAt, survivors) }];
 }

@@ -232,6 +232,17 @@ describe('The members of a Redis', () => {
     assert.equal(cluster.primary, primary);
   });
 
+  it('do not give up a damaged log for an empty copy after Recover Quorum', async (test) => {
+    const { cluster, primary, replicas } = await start(test);
+    const [empty, ...gone] = replicas;
+    cluster.damageLog(primary);
+    cluster.killServer(empty);
+    empty.disk = [];
+    recover(cluster, gone);
+    await cluster.pass(150);
+    assert.deepEqual([cluster.store.members.length, cluster.store.elected, cluster.lost.size], [2, undefined, 0]);
+  });
+
   for (const count of [1, 2])
     it(`shrink to the ${count} left by Recover Quorum, whose writes no returning node undoes`, async (test) => {
       const { cluster, replicas } = await start(test);

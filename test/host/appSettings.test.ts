@@ -107,10 +107,12 @@ describe('App Settings and Trust Proxy', () => {
       { app: 'shop', areJobsOff: true },
       { app: 'shop', isClosed: true, page: '<h1>Bientôt</h1>' },
     ]);
+    assert.deepEqual(lists.lists[0]?.slice(0, 3), ['Password', 'Jobs and workers', 'Maintenance']);
     assert.match(boxes.shown[0]?.text ?? '', /secret/);
+    assert.equal(boxes.shown[1]?.text, 'The jobs and workers of shop are off.');
     assert.deepEqual(
       boxes.shown.map(({ buttons }) => buttons),
-      [['Copy Password'], [], ['Open as Owner', 'Copy Link']],
+      [['Copy Password', 'Close'], [], ['Open as Owner', 'Copy Link']],
     );
   });
 

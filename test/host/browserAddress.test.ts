@@ -48,6 +48,7 @@ describe('The address for the browser', () => {
       assert.match(address, /^http:\/\/localhost:\d+\/$/);
       assert.equal(await (await fetch(address.replace('localhost', '127.0.0.1'))).text(), app);
       assert.equal(await find(around), address);
+      assert.equal(await find(around, `${app}open?key=A`), `${address}open?key=A`);
       subscriptions.splice(0).forEach((one) => void one.dispose());
       assert.equal(await find(around), address, 'the next window has the same port');
     });

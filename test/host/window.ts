@@ -22,7 +22,11 @@ export function answerBoxes(...answers: (string | undefined)[]): { shown: Shown[
   const originals = kinds.map((kind) => [kind, vscode.window[kind]] as const);
   for (const kind of kinds) {
     const answer = (...args: unknown[]): Promise<string | undefined> => {
-      const buttons = args.slice(1).filter((arg): arg is string => typeof arg === 'string');
+      const buttons = args
+        .slice(1)
+        .flatMap((arg) =>
+          typeof arg === 'string' ? arg : ((arg as Partial<vscode.MessageItem> | undefined)?.title ?? []),
+        );
       shown.push({
         kind,
         text: args

@@ -64,8 +64,8 @@ export const appSettings = appCommand(
     const chooseSetting = async () =>
       await choose(
         [
-          ...describeAppSettings(current.settings, await current.readPublicPaths()),
           ...describeModes(current.modes),
+          ...describeAppSettings(current.settings, await current.readPublicPaths()),
           domainsItem(current.domains),
           ownCertificateItem(current.certificates),
         ],
@@ -79,7 +79,7 @@ export const appSettings = appCommand(
       return undefined;
     }
     if (name === 'password' || name === 'jobs' || name === 'maintenance') {
-      await askAndChangeMode(call, found, name, current.modes);
+      await askAndChangeMode(services, call, found, name, current.modes);
       return undefined;
     }
     const changes = await askForChange(name, current);

@@ -16,7 +16,7 @@ export function appSettingsRows(
   settings: AppSettings | undefined,
 ): Row[] {
   if (settings === undefined) return [];
-  const described = [...describeAppSettings(settings, publicPaths), ...describeModes(modes)];
+  const described = [...describeModes(modes), ...describeAppSettings(settings, publicPaths)];
   const changed = described.filter(({ isDefault }) => !isDefault).length;
   return [
     new Row({

@@ -31,7 +31,7 @@ export async function findBrowserAddress(address: string, context: PortContext, 
   if (!canBeRelayed || !(await needsRelay(app, around))) return address;
   const port = await findRelay(app, context, around);
   await keepPort({ kind: 'relay', to: app.origin }, port, context);
-  return `http://localhost:${port}${app.pathname}`;
+  return `http://localhost:${port}${app.pathname}${app.search}`;
 }
 
 /** Resolves with the port of the app's relay, which it opens if necessary. */

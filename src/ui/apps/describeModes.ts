@@ -17,7 +17,7 @@ export function describeModes(modes: AppModes = {}) {
       name: 'jobs',
       label: 'Jobs and workers',
       description: describeWork(modes),
-      detail: 'Pauses the scheduled jobs and the workers, while the web processes go on.',
+      detail: 'While they are off, no scheduled job starts, and only the web processes run.',
       isDefault: modes.areJobsOff !== true,
     },
     {

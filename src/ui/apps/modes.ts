@@ -17,9 +17,12 @@ import { decodeText } from '../../core/parse/text';
 import type { Arguments } from '../arguments';
 import type { FoundApp } from '../calls/findApp';
 import { withDataGuard } from '../calls/keepData';
+import type { Services } from '../calls/services';
 import { showPassword } from '../calls/showPassword';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
+import { reportError } from '../reportError';
 import type { Call } from '../target';
+import { findBrowserAddress } from './browserAddress';
 
 /** `modes` is only in results. It is ignored, so that a program which copies the settings of production leaves staging protected. */
 export const MODE_ARGUMENTS = ['password', 'openPaths', 'jobs', 'maintenance', 'maintenancePage', 'modes'];
@@ -128,7 +131,7 @@ async function askAboutMaintenance(app: string, { maintenance }: AppModes): Prom
   return page === undefined ? undefined : { isClosed: true, page };
 }
 
-async function offerLinks({ apps, links }: ChangedModes): Promise<void> {
+async function offerLinks({ context }: Services, { apps, links }: ChangedModes): Promise<void> {
   const buttons = links.length === 0 ? [] : ['Open as Owner', 'Copy Link'];
   const chosen = await showInfo(
     `Closed ${joinNames(apps)} for maintenance, and paused the jobs and workers.`,
@@ -139,19 +142,34 @@ async function offerLinks({ apps, links }: ChangedModes): Promise<void> {
   // Each app may have a domain of its own, and so needs its own cookie. The chosen app comes last, so that it ends up in front.
   for (const app of apps.toReversed()) {
     const link = links.find((each) => each.app === app);
-    if (link !== undefined) await vscode.env.openExternal(vscode.Uri.parse(link.url));
+    if (link !== undefined)
+      await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(link.url, context)));
   }
 }
 
 const QUESTIONS = { password: askAboutPassword, jobs: askAboutJobs, maintenance: askAboutMaintenance };
 
-export async function askAndChangeMode(call: Call, found: FoundApp, name: ModeName, modes: AppModes = {}) {
+function describeChange(app: string, site: string, { password, areJobsOff, isClosed }: ModeChanges): string {
+  if (areJobsOff !== undefined) return `The jobs and workers of ${app} are ${areJobsOff ? 'off' : 'on'}.`;
+  if (isClosed === false) return `Ended the maintenance of ${site}.`;
+  return password === 'off' ? `Removed the password of ${site}.` : `Changed the open paths of ${site}.`;
+}
+
+export async function askAndChangeMode(
+  services: Services,
+  call: Call,
+  found: FoundApp,
+  name: ModeName,
+  modes: AppModes = {},
+) {
   const changes = await QUESTIONS[name](found.app, modes);
   if (changes === undefined) return;
   const changed = await changeModes(call, found, changes);
   const site = joinNames(changed.apps);
-  if (changed.warnings.length > 0) void showWarning(changed.warnings.join(' '));
+  // Without a button, VS Code shows only the first words.
+  if (changed.warnings.length > 0) void showWarning(changed.warnings.join(' '), 'OK');
   if (changed.password !== undefined) void showPassword(site, changed.password);
-  else if (changes.isClosed === true) void offerLinks(changed);
-  else void showInfo(`Changed the settings of ${site}.`);
+  else if (changes.isClosed === true)
+    offerLinks(services, changed).catch((error: unknown) => reportError(error, services.log));
+  else void showInfo(describeChange(found.app, site, changes));
 }

@@ -48,8 +48,9 @@ async function offerHttps(
   const isOn = state !== 'off' && state !== 'impossible' && isOwn !== true;
   const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
   if (isWildcard(domain) && isOwn !== true) notes.push(WILDCARD_NEEDS_OWN);
-  const buttons = state === 'off' ? ['Enable HTTPS…'] : [];
-  if ((await showInfo([message, ...notes].join(' '), ...buttons)) !== undefined)
+  const enable = 'Enable HTTPS…';
+  // Without a button, VS Code shows only the first words.
+  if ((await showInfo([message, ...notes].join(' '), state === 'off' ? enable : 'OK')) === enable)
     await vscode.commands.executeCommand('deis.https.enable', new Target(cluster.id));
 }
 

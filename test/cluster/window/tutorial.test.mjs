@@ -16,6 +16,7 @@ import { deploy, psql } from './steps/guestbook.mjs';
 import { noDocker } from './steps/noDocker.mjs';
 import { compose, job, redis, schema, sharedFolder } from './steps/shop.mjs';
 import { site } from './steps/site.mjs';
+import { staging } from './steps/staging.mjs';
 import { tools } from './steps/tools.mjs';
 import { UserWindow } from './userWindow.mjs';
 
@@ -37,6 +38,7 @@ const STEPS = {
   tools,
   gitKey,
   destroyedApp,
+  staging,
   compose,
   sharedFolder,
   redis,

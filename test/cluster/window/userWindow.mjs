@@ -126,6 +126,17 @@ export class UserWindow {
     if (hasCluster) await this.rowSays('Databases', 'copies');
   }
 
+  /** During `work`, commands and `released` are about another app than that of the open folder. */
+  async withApp(app, work) {
+    const before = this.#app;
+    this.#app = app;
+    try {
+      await work();
+    } finally {
+      this.#app = before;
+    }
+  }
+
   async openTab(address) {
     const tab = await this.page.context().newPage();
     await tab.goto(address);

@@ -35,6 +35,7 @@ describe('App Settings and Trust Proxy', () => {
   const apps = {
     list: async () => [],
     reread: () => undefined,
+    addresses: { findLocal: async () => undefined },
     readDetails: async () => ({ settings, domains: [], configNames: [] }),
     setSettings: async (_id: string, _app: string, changes: object) => (settings = { ...settings, ...changes }),
     readTrustedProxies: async () => networks,

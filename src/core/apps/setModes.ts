@@ -26,6 +26,12 @@ async function guardWorkers({ apps }: Areas, id: string, names: readonly string[
   }
 }
 
+/** The nodes of a cluster on this computer learn its port only with a git key. */
+const withPort = (changed: ChangedModes, port: string): ChangedModes => ({
+  ...changed,
+  links: changed.links.map(({ app, url }) => ({ app, url: Object.assign(new URL(url), { port }).href })),
+});
+
 /** Changes an app's password, paused work and maintenance. Only the paused work is for this app alone, and not for its site. */
 export async function setModes(
   areas: Areas,
@@ -41,7 +47,9 @@ export async function setModes(
     await guardWorkers(areas, id, [app, ...others], context);
   }
   try {
-    return await areas.ask(id, 'appSettings', 'setModes', { app, ...changes }, context);
+    const changed = await areas.ask(id, 'appSettings', 'setModes', { app, ...changes }, context);
+    const local = changed.links.length > 0 ? await areas.apps.addresses.findLocal(id, app, context.signal) : undefined;
+    return local === undefined ? changed : withPort(changed, new URL(local).port);
   } finally {
     areas.apps.reread(id);
   }

@@ -12,8 +12,8 @@ export const stagingQuestions = (services: Services): NonNullable<DeployQuestion
   usualAppOf: ({ id }, folder) =>
     lastDeploys(services).find((last) => last.folder === folder && last.clusterId === id)?.app,
   async offer({ app }, original) {
-    const detail = `A staging copy has a password, and its scheduled jobs and workers are paused, so it does none of the work of ${original} a second time. App Settings changes both later.`;
-    const question = `This folder already runs as ${original}. Is ${app} a staging copy?`;
+    const detail = `A staging copy has a password, and its scheduled jobs and workers are paused. You can change both in App Settings. Its web processes run as usual, so they can still send mail.`;
+    const question = `This folder already runs as ${original}. Protect ${app} as a staging copy?`;
     const answer = await showInfo(question, { modal: true, detail }, AS_COPY, AS_PUBLIC);
     if (answer === undefined) throw cancelled();
     return answer === AS_COPY;

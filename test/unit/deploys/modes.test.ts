@@ -143,6 +143,13 @@ describe('A password', () => {
 });
 
 describe('Maintenance', () => {
+  it("gives the owner's link the port of a cluster on this computer, which its nodes don't know", async (t) => {
+    const { computer, set } = await start(t, { isDeployed: false });
+    t.mock.method(computer.core.apps.addresses, 'findLocal', async () => 'http://shop.localhost:20000');
+    const { modes } = await set({ maintenance: true });
+    assert.match(JSON.stringify(modes?.['ownerLinks']), /:20000\/\.well-known\/deis-open\?key=\w{32}"/);
+  });
+
   it('pauses the work of the site through a deploy, and ends with what was before', async (t) => {
     const { cluster, computer, deis, works } = await start(t);
     assert.deepEqual(await works(), [true, true]);
@@ -261,7 +268,7 @@ describe('A folder that runs, and is deployed under a second name', () => {
 
     const shown = await computer.deployFromRow('staging', firstButton);
 
-    assert.match(textOf(shown, 'dialog'), /already runs as shop\. Is staging a staging copy/);
+    assert.match(textOf(shown, 'dialog'), /already runs as shop\. Protect staging as a staging copy[^]*can still send mail/);
     const [password = assert.fail()] = PASSWORD.exec(textOf(shown, 'dialog')) ?? [];
     for (const app of ['staging', 'staging-api']) {
       assert.deepEqual([modesOf(app)?.password?.text, modesOf(app)?.areJobsOff], [password, true]);

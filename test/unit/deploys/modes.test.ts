@@ -268,7 +268,10 @@ describe('A folder that runs, and is deployed under a second name', () => {
 
     const shown = await computer.deployFromRow('staging', firstButton);
 
-    assert.match(textOf(shown, 'dialog'), /already runs as shop\. Protect staging as a staging copy[^]*can still send mail/);
+    assert.match(
+      textOf(shown, 'dialog'),
+      /already runs as shop\. Protect staging as a staging copy[^]*can still send mail/,
+    );
     const [password = assert.fail()] = PASSWORD.exec(textOf(shown, 'dialog')) ?? [];
     for (const app of ['staging', 'staging-api']) {
       assert.deepEqual([modesOf(app)?.password?.text, modesOf(app)?.areJobsOff], [password, true]);

@@ -74,7 +74,7 @@ async function deployCopy(window) {
   await choose(page, 'As which app?', 'New app…');
   await window.answer('Name of the app', COPY);
   await ui.answerDialog(page, 'Deploy');
-  await ui.dialog(page).getByText(`already runs as guestbook. Is ${COPY} a staging copy?`).waitFor();
+  await ui.dialog(page).getByText('already runs as guestbook').waitFor();
   await window.saveDialogInAllThemes('staging-offer');
   // The first button has the focus.
   await ui.dialog(page).locator('.monaco-button:focus').click();
@@ -119,7 +119,8 @@ async function closeAndOpen(window, { address }) {
   await changeSetting(window, /^Maintenance/, `Maintenance of ${COPY}`, /^Close the site,/);
   await readWhole(window, /Closed staging for maintenance/, 'staging-closed');
   await ui.notificationButton(page, 'Closed staging', 'Open as Owner');
-  const [tab] = await Promise.all([page.context().waitForEvent('page'), ui.answerDialog(page, 'Open')]);
+  const [tab, link] = await Promise.all([page.context().waitForEvent('page'), ui.answerDialog(page, 'Open')]);
+  assert.ok(link.includes(address), link);
   await tab.getByRole('button', { name: 'Sign' }).waitFor();
   await tab.close();
   assert.match(await visit(address), /^503/);

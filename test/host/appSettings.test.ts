@@ -110,7 +110,7 @@ describe('App Settings and Trust Proxy', () => {
     ]);
     assert.deepEqual(lists.lists[0]?.slice(0, 3), ['Password', 'Jobs and workers', 'Maintenance']);
     assert.match(boxes.shown[0]?.text ?? '', /secret/);
-    assert.equal(boxes.shown[1]?.text, 'The jobs and workers of shop are off.');
+    assert.equal(boxes.shown[1]?.text, 'Turned the jobs and workers of shop off.');
     assert.deepEqual(
       boxes.shown.map(({ buttons }) => buttons),
       [['Copy Password', 'Close'], [], ['Open as Owner', 'Copy Link']],

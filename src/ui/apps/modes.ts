@@ -150,7 +150,7 @@ async function offerLinks({ context }: Services, { apps, links }: ChangedModes):
 const QUESTIONS = { password: askAboutPassword, jobs: askAboutJobs, maintenance: askAboutMaintenance };
 
 function describeChange(app: string, site: string, { password, areJobsOff, isClosed }: ModeChanges): string {
-  if (areJobsOff !== undefined) return `The jobs and workers of ${app} are ${areJobsOff ? 'off' : 'on'}.`;
+  if (areJobsOff !== undefined) return `Turned the jobs and workers of ${app} ${areJobsOff ? 'off' : 'on'}.`;
   if (isClosed === false) return `Ended the maintenance of ${site}.`;
   return password === 'off' ? `Removed the password of ${site}.` : `Changed the open paths of ${site}.`;
 }

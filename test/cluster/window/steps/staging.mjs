@@ -134,7 +134,7 @@ async function closeAndOpen(window, { address }) {
 
 async function resumeJobs(window) {
   await changeSetting(window, /^Jobs and workers/, `Jobs and Workers of ${COPY}`, /^On/);
-  await window.notified(/jobs and workers of staging are on/, MINUTE);
+  await window.notified(/jobs and workers of staging on/, MINUTE);
   await window.row(ROW).filter({ hasNotText: 'jobs off' }).waitFor();
 }
 

@@ -1,4 +1,4 @@
-/** Keeps this node's processes of one Redis running, whoever chooses the primary. */
+/** Keeps this node's processes of one Redis running, both under Sentinel and under the election. */
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';

@@ -33,7 +33,7 @@ export interface NodeSettings {
 }
 
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
-const dropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/deis.conf`;
+const dropIn = (unit: string, name = 'deis'): string => `/etc/systemd/system/${unit}.d/${name}.conf`;
 
 const daemonSettings = (address: string, docker: NodeSettings['docker']) => ({
   runtimes: { ...(typeof docker['runtimes'] === 'object' && docker['runtimes']), deis: { path: RUNTIME_PATH } },
@@ -118,6 +118,15 @@ Nice=-10
 OOMScoreAdjust=-900
 `;
 
+/** It is a file of its own, because it takes effect without a restart of the router. */
+const ROUTER_STOP_DROP_IN = `[Service]
+# At a shutdown the router takes no new connection, and finishes the answers that are under way.
+KillSignal=SIGUSR1
+TimeoutStopSec=10
+# A restart does not wait, because the port is closed meanwhile.
+RestartKillSignal=SIGTERM
+`;
+
 const REGISTRY_DROP_IN = `[Unit]
 StartLimitIntervalSec=0
 
@@ -143,6 +152,7 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   { path: dropIn(UNITS.registry), text: REGISTRY_DROP_IN, unit: UNITS.registry },
   ACME_HOOK,
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
+  { path: dropIn(UNITS.router, 'deis-stop'), text: ROUTER_STOP_DROP_IN },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   ...GIT_FILES,
   ...(readNodeKind() === 'local' ? LOCAL_FILES : []),

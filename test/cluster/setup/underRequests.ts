@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperationContext } from '../../../src/core/model/cluster/requests';
+import { messageOf } from '../../../src/core/model/errors';
 import { onMessage } from '../../onMessage';
 import { visit } from '../apps/apps';
-import { visitNode } from '../rig/visitRouter';
+import { readNodePage } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
 /**
@@ -22,23 +23,23 @@ export async function underRequests(
   let progress = '';
   let sent = 0;
 
-  async function keepAsking(name: string, answers: () => Promise<boolean>): Promise<void> {
+  async function keepAsking(name: string, ask: () => Promise<unknown>): Promise<void> {
     const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);
     while (!ended.signal.aborted) {
       if (!mayBeDown()) {
         sent += 1;
-        if (!(await answers().catch(() => false)) && !mayBeDown()) failures.push(`${name} during "${progress}"`);
+        await ask().catch((error: unknown) => {
+          if (!mayBeDown()) failures.push(`${name} during "${progress}" (${messageOf(error)})`);
+        });
       }
       await sleep(100);
     }
   }
   const visitors = nodes
     .filter(({ state }) => state === 'ready')
-    .map(({ name, publicAddress = '' }) =>
-      keepAsking(name, async () => (await visitNode(publicAddress, `site.${domain}`)) !== undefined),
-    );
+    .map(({ name, publicAddress = '' }) => keepAsking(name, () => readNodePage(publicAddress, `site.${domain}`)));
   if (local !== undefined && !onlyRouters)
-    visitors.push(keepAsking(local, async () => (await visit(local)).startsWith('200 ')));
+    visitors.push(keepAsking(local, async () => assert.match(await visit(local), /^200 /)));
   try {
     await work(onMessage((message) => (progress = message)));
   } finally {

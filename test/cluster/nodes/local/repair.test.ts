@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
+import { HTTP_PORT } from '../../../../src/core/model/network';
 import { eventually } from '../../rig/eventually';
+import { visitRouter } from '../../rig/visitRouter';
 import { context } from '../../rig/window';
 import { assertCertificatesLast, NODE_CERTIFICATE } from '../../setup/certificates';
 import { shell } from '../shell';
-import { assertWhole, openNodesWithApp, SETTLE_MS } from './cluster';
+import { APP, assertWhole, openNodesWithApp, PAGE, SETTLE_MS } from './cluster';
 
 /** Starts Docker and the agent without the address $1, and notes what became of Swarm. */
 const START_WITHOUT_ADDRESS = `set -- $(ip -o -4 address show to "$1"); ip route save > /run/routes
@@ -37,6 +42,23 @@ it('A broken node', async (story) => {
     await assertWhole(cluster);
     assert.deepEqual(await operator.repairs.find(id, context), { missing: [], left: [] });
   }
+
+  await story.test('finishes a request that is under way when its router stops, as at a shutdown', async () => {
+    const address = a.privateAddress ?? '';
+    const visitor = connect(HTTP_PORT, address);
+    await once(visitor, 'connect');
+    const answer = text(visitor).catch(String);
+    visitor.write(`GET / HTTP/1.1\r\nHost: ${APP}.localhost\r\n`);
+
+    await shell(cluster, a.name, 'systemctl stop --no-block deis-agent haproxy');
+    await eventually(async () => assert.equal(await visitRouter(address, `${APP}.localhost`), undefined));
+    visitor.write('\r\n');
+    const received = await answer;
+    await shell(cluster, a.name, 'systemctl stop haproxy; systemctl start deis-agent');
+
+    assert.match(received, new RegExp(`^HTTP/1.1 200 .*${PAGE}$`, 's'));
+    await assertWhole(cluster);
+  });
 
   await story.test('gets its stopped services and its vote back from Repair Cluster', async () => {
     await shell(cluster, a.name, 'systemctl stop docker-registry');

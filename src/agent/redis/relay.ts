@@ -12,8 +12,10 @@ import { Connection } from './client';
 import type { RelaySettings } from './settings';
 
 /** Above either limit, a client's next bytes stay in the server until it has taken its last ones. The server has its own limits. */
-const MAX_BYTES = { ofOne: 2 ** 18, ofAll: 2 ** 23 };
+const MAX_BYTES = { ofOne: 2 ** 18, ofAll: 2 ** 21 };
 const CHUNK_BYTES = 2 ** 14;
+/** Has one character for each byte. Node frees used text soon, but used buffers only when they have reached 32 MB. */
+const BYTES = 'latin1';
 /** A primary that is cut off stops answering reads after this time. */
 const FORCE_MS = SECOND;
 
@@ -32,11 +34,11 @@ class Clients {
   add(client: Socket): void {
     let bytes = 0;
     const callback = (length: number): boolean => {
-      const chunk = Buffer.from(this.#chunk.subarray(0, length));
+      const chunk = this.#chunk.toString(BYTES, 0, length);
       bytes += length;
       this.#bytes += length;
       this.#hold(() =>
-        client.write(chunk, () => {
+        client.write(chunk, BYTES, () => {
           bytes -= length;
           this.#bytes -= length;
           if (bytes === 0) server.resume();
@@ -53,7 +55,7 @@ class Clients {
       server.destroy();
     });
     this.#sockets.add(client);
-    client.pipe(server);
+    client.setEncoding(BYTES).pipe(server.setDefaultEncoding(BYTES));
   }
 
   #hold(release: () => unknown): void {

@@ -10,12 +10,14 @@ import { waitForRedis } from '../../cluster/rig/redis';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { notesOf } from './figures';
 import { ratio, type Pair } from './ratio';
+import { takeRedisMemory } from './redisMemory';
 
 const noted = notesOf('redis');
 const APP = 'bench';
 const PLAIN_PORT = 7379;
+const HOP: Target = { host: '127.0.0.1', port: 7380 };
 const GOAL = { limit: 0.7, isMinimum: true } as const;
-const MANY = { clients: 50, commands: 50_000 };
+const MANY = { clients: 50, commands: 100_000 };
 const ONE = { clients: 1, commands: 5_000 };
 
 type Load = typeof MANY;
@@ -27,7 +29,7 @@ interface Target {
 }
 
 const whole = (rate: number): string => rate.toFixed(0);
-const ms = (time: number): string => `${time.toFixed(2)} ms`;
+const ms = (time: number): string => `${time.toFixed(3)} ms`;
 /** The rate of as many reads as writes. */
 const mixed = (writes: number, reads: number): number => 2 / (1 / writes + 1 / reads);
 
@@ -55,8 +57,14 @@ export async function takeRedisFigures(runs: number) {
     );
 
     const login = await askAgent(cluster, client, 'redisLogin', { app: APP });
+    const ours = { host: REDIS_HOST, ...login };
     const script = readFileSync('test/bench/cluster/redisWrites.cjs', 'utf8');
     await cluster.onNode(client, 'sudo', 'sh', '-c', 'printf %s "$0" > /srv/writes.cjs', script);
+    await shell(
+      client,
+      `printf 'global\\n nbthread 1\\n maxconn 100\\nlisten hop\\n bind ${HOP.host}:${HOP.port}\\n server plain ${host}:${PLAIN_PORT}\\n' > /srv/hop.cfg
+      haproxy -D -q -f /srv/hop.cfg`,
+    );
 
     async function rateOf(command: 'set' | 'get', { host, port, password }: Target, { clients, commands }: Load) {
       const target = `-h ${host} -p ${port}${password === undefined ? '' : ` -a ${password}`}`;
@@ -65,33 +73,43 @@ export async function takeRedisFigures(runs: number) {
     }
     const safeWritesOf = async ({ host, port, password = 'wait' }: Target, { clients, commands }: Load) =>
       Number(await shell(client, `node /srv/writes.cjs ${host} ${port} ${password} ${clients} ${commands}`));
-    async function compare(name: string, measure: (target: Target) => Promise<number>): Promise<Pair<number>[]> {
-      const pairs = [];
+    async function compare(name: string, measure: (to: Target) => Promise<number>, show = whole, to: Target = ours) {
+      const pairs: Pair<number>[] = [];
       while (pairs.length < runs) {
         const plain = await measure({ host, port: PLAIN_PORT });
-        pairs.push(noted(name, { plain, ours: await measure({ host: REDIS_HOST, ...login }) }));
+        pairs.push(noted(name, { plain, ours: await measure(to) }));
       }
-      return pairs;
+      return ratio(name, pairs, to === ours && show === whole ? GOAL : {}, show);
     }
+    const safeRate = async (to: Target) => mixed(await safeWritesOf(to, MANY), await rateOf('get', to, MANY));
+    const cacheRate = async (to: Target) => mixed(await rateOf('set', to, MANY), await rateOf('get', to, MANY));
+    const timeOf = (command: 'set' | 'get') => async (to: Target) => 1000 / (await rateOf(command, to, ONE));
 
-    const safe = await compare('rates', async (to) =>
-      mixed(await safeWritesOf(to, MANY), await rateOf('get', to, MANY)),
-    );
-    const write = await compare('write', async (to) => 1000 / (await safeWritesOf(to, ONE)));
-    const read = await compare('read', async (to) => 1000 / (await rateOf('get', to, ONE)));
+    const memory = noted('memory', await takeRedisMemory((text) => shell(primary, text), login));
+    // On both sides, the reads get a small value.
+    await rateOf('set', ours, ONE);
+    await rateOf('set', HOP, ONE);
+    const withRelay = [
+      await compare('Redis, beside a plain Valkey with WAIT 2', safeRate),
+      await compare('Only one HAProxy before the plain Valkey with WAIT 2', safeRate, whole, HOP),
+      await compare(
+        "One client's write, beside one with WAIT 2",
+        async (to) => 1000 / (await safeWritesOf(to, ONE)),
+        ms,
+      ),
+      await compare("One client's read", timeOf('get'), ms),
+    ];
     await operator.redis.set(id, APP, { isCache: true }, context);
     // The connections to a cache no longer come from the relay on the primary's node.
     const info = `valkey-cli --no-auth-warning -h ${REDIS_HOST} -p ${login.port} -a ${login.password} client info`;
     await eventually(async () => assert.doesNotMatch(await shell(client, info), new RegExp(` addr=${host}:|^$`)));
-    const cache = await compare('cache', async (to) =>
-      mixed(await rateOf('set', to, MANY), await rateOf('get', to, MANY)),
-    );
-    return [
-      ...ratio('Redis, beside a plain Valkey with WAIT 2', safe, GOAL, whole),
-      ...ratio('Redis as a cache, beside a plain Valkey', cache, GOAL, whole),
-      ...ratio("One client's write to Redis, beside one with WAIT 2", write, {}, ms),
-      ...ratio("One client's read from Redis", read, {}, ms),
+    const withoutRelay = [
+      await compare('A cache, beside a plain Valkey', cacheRate),
+      await compare('Only one HAProxy before the plain Valkey', cacheRate, whole, HOP),
+      await compare("One client's write to a cache", timeOf('set'), ms),
+      await compare("One client's read from a cache", timeOf('get'), ms),
     ];
+    return [...withRelay.flat(), ...withoutRelay.flat(), ...memory];
   } finally {
     operator.dispose();
     await containers.destroy(clusterTag(id));

@@ -8,7 +8,7 @@ import type { NodeSeen } from '../../../src/agent/redis/plan';
 import { planWithSentinels } from '../../../src/agent/redis/sentinelPlan';
 import { isSentinelCurrent, sentinelSettings } from '../../../src/agent/redis/sentinelSettings';
 import { serverSettings } from '../../../src/agent/redis/settings';
-import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/data/redis';
+import { findRedisShortage, redisNodeMb, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/data/redis';
 import { withRedisForecast } from '../../../src/core/nodes/powerForecast';
 
 const at = (number: number): string => `10.0.0.${number}`;
@@ -131,7 +131,13 @@ describe('Redis in the rest of the cluster', () => {
 
   it('takes twice its limit and a little more from the apps', () => {
     const node = { kind: 'droplet', members: 5, memory: 470 * MB, available: 0, availableSwap: 0, tasks: 9 } as const;
-    assert.equal(planBudget(node).memory - planBudget({ ...node, redisMb: reservedMbOf(redis) }).memory, 80 * MB);
+    assert.equal(planBudget(node).memory - planBudget({ ...node, redisMb: reservedMbOf(redis) }).memory, 96 * MB);
+  });
+
+  it('leaves an app 100 MB on a node of 512 MB', () => {
+    const node = { kind: 'droplet', members: 5, memory: 464 * MB, available: 0, availableSwap: 0, tasks: 9 } as const;
+    assert.ok(planBudget({ ...node, redisMb: reservedMbOf(redis) }).memory >= 100 * MB);
+    assert.ok(redisNodeMb({ redis: [redis] }) <= 512);
   });
 
   it('gives its URL to every release, and no other value takes its place', () => {

@@ -60,6 +60,17 @@ describe('The relay of a Redis', () => {
     await assert.rejects(once(connect({ host: HOST, port }), 'connect'), /ECONNREFUSED/);
   });
 
+  it('passes on every byte unchanged in both directions', async (test) => {
+    const { client, upstream, begun, confirm } = await startRelay(test);
+    const bytes = Buffer.from(Array.from({ length: 2 ** 20 }, (_, index) => index % 257));
+    upstream.pipe(upstream);
+    client.end(bytes);
+    void (async () => {
+      while (await begun()) confirm(2);
+    })();
+    assert.ok(Buffer.concat(await client.toArray()).equals(bytes));
+  });
+
   it('drops the held replies when its server enters another term', async (test) => {
     const { upstream, own, begun, all } = await startRelay(test);
     upstream.write('held');

@@ -33,8 +33,8 @@ export interface RedisSnapshot extends RedisState {
   readonly isCurrent: boolean;
 }
 
-/** A fork that saves or sends the data can double it. The rest is for the server's buffers, its relay and its proxy. */
-export const reservedMbOf = ({ memoryMb }: Pick<RedisSettings, 'memoryMb'>): number => 2 * memoryMb + 16;
+/** A fork that saves or sends the data can double it. The rest is for the server's process, its relay and its proxy. */
+export const reservedMbOf = ({ memoryMb }: Pick<RedisSettings, 'memoryMb'>): number => 2 * memoryMb + 32;
 
 export const reservedMbOfAll = (all: readonly Pick<RedisSettings, 'memoryMb'>[] = []): number =>
   all.reduce((sum, each) => sum + reservedMbOf(each), 0);

@@ -4,8 +4,9 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { HTTP_PORT } from '../../../../src/core/model/network';
+import { LOOPBACK, publishedPorts } from '../../../../src/providers/local/addresses';
 import { eventually } from '../../rig/eventually';
-import { visitRouter } from '../../rig/visitRouter';
+import { visitNode } from '../../rig/visitRouter';
 import { context } from '../../rig/window';
 import { assertCertificatesLast, NODE_CERTIFICATE } from '../../setup/certificates';
 import { shell } from '../shell';
@@ -45,13 +46,13 @@ it('A broken node', async (story) => {
 
   await story.test('finishes a request that is under way when its router stops, as at a shutdown', async () => {
     const address = a.privateAddress ?? '';
-    const visitor = connect(HTTP_PORT, address);
+    const visitor = connect(publishedPorts(address).get(HTTP_PORT) ?? assert.fail(), LOOPBACK);
     await once(visitor, 'connect');
     const answer = text(visitor).catch(String);
     visitor.write(`GET / HTTP/1.1\r\nHost: ${APP}.localhost\r\n`);
 
     await shell(cluster, a.name, 'systemctl stop --no-block deis-agent haproxy');
-    await eventually(async () => assert.equal(await visitRouter(address, `${APP}.localhost`), undefined));
+    await eventually(async () => assert.equal(await visitNode(address, `${APP}.localhost`), undefined));
     visitor.write('\r\n');
     const received = await answer;
     await shell(cluster, a.name, 'systemctl stop haproxy; systemctl start deis-agent');

@@ -42,3 +42,12 @@ export const waitForRedis = (cluster: OpenCluster, app: string, copies?: number,
     timeoutMs,
     1_000,
   );
+
+/** Waits until the cluster's only Redis has moved from Sentinel to the relay, and has a primary again. */
+export async function waitForRelays(cluster: OpenCluster, app: string): Promise<void> {
+  await eventually(async () => {
+    for (const name of (await waitForRedis(cluster, app)).copies)
+      assert.equal(await readRedisParts(cluster, name), 'proxy relay server');
+  });
+  await waitForRedis(cluster, app);
+}

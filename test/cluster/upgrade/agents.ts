@@ -5,6 +5,7 @@ import type { NodeUpkeep } from '../../../src/core/model/cluster/snapshot';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { UpdateResult } from '../../../src/core/upkeep/updateOperations';
 import { AGENT_PATH, UNITS } from '../../../src/protocol';
+import { onMessage } from '../../onMessage';
 import { askAgent } from '../rig/database';
 import { eventuallyInCloud } from '../rig/eventually';
 import { context, type OpenCluster } from '../rig/window';
@@ -34,9 +35,13 @@ export async function putAgent(cluster: OpenCluster, name: string, program: stri
 }
 
 /** Runs Update Nodes for all nodes or for one, while visitors use the site. A failed visit rejects only `visits`. */
-export async function updateUnderRequests(cluster: OpenCluster, name?: string) {
+export async function updateUnderRequests(cluster: OpenCluster, name?: string, onProgress?: (text: string) => void) {
   let update: Promise<UpdateResult> | undefined;
-  const visits = underRequests(cluster, (report) => {
+  const visits = underRequests(cluster, (tellVisitors) => {
+    const report = onMessage((text) => {
+      tellVisitors(text);
+      onProgress?.(text);
+    });
     update = cluster.operator.updates.update(cluster.id, { ...context, report }, name);
     return update;
   });

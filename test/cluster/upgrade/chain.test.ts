@@ -7,12 +7,13 @@ import { readFile } from 'node:fs/promises';
 import { it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tokenSecret } from '../../../src/core/model/cluster/secretKeys';
+import { messageOf } from '../../../src/core/model/errors';
 import type { Operator } from '../../../src/core/operator';
 import { deploy, siteOf } from '../apps/apps';
-import { sqlOn, waitForDatabase } from '../rig/database';
+import { askAgent, sqlOn, waitForDatabase } from '../rig/database';
 import { startDigitalOcean, type DigitalOcean } from '../rig/digitalOcean';
 import { eventually, eventuallyInCloud } from '../rig/eventually';
-import { redisUrlOf, valkeyCli, waitForRedis } from '../rig/redis';
+import { redisUrlOf, valkeyCli, waitForRedis, waitForRelays } from '../rig/redis';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { stage } from '../rig/stage';
 import { runSteps } from '../rig/steps.mjs';
@@ -200,11 +201,20 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
 
     await story.test(`updates a node of ${release} with no failed request`, async () => {
       await assertRunsAgent(cluster, name, await readAgent(await buildRelease(release)));
-      const { updated, visits } = await updateUnderRequests(cluster, name);
+      let atReboot: Promise<string | undefined> | undefined;
+      const { updated, visits } = await updateUnderRequests(cluster, name, (text) => {
+        if (release === VERSION_0_8 && text.startsWith(`Update ${name}: Reboot`))
+          atReboot ??= askAgent(cluster, primary, 'status', {}).then(({ redis }) => redis?.[0]?.primary, messageOf);
+      });
       assert.deepEqual(updated, [name]);
       await assertRunsAgent(cluster, name, await readAgent('dist'));
-      assert.notEqual((await waitForRedis(cluster, SITE)).primary, name);
-      await valkeyCli(cluster, SITE, `RPUSH versions ${release}`);
+      if (release === VERSION_0_8) {
+        // The last node's return ends the time of the Sentinels, and the election that follows may choose any node.
+        const others = (await cluster.look()).nodes.flatMap((node) => (node.name === name ? [] : node.privateAddress));
+        assert.ok(others.includes(await atReboot), `At the reboot, the primary of Redis was ${await atReboot}.`);
+        await waitForRelays(cluster, SITE);
+      } else assert.notEqual((await waitForRedis(cluster, SITE)).primary, name);
+      assert.equal(await valkeyCli(cluster, SITE, `RPUSH versions ${release}`), `${index + 2}`);
       await visits;
     });
   }

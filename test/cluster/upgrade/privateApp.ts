@@ -6,7 +6,7 @@ import { GALLERY } from '../observers/uploads';
 import { askAgent, sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
-import { readRedisParts, valkeyCli, waitForRedis } from '../rig/redis';
+import { readRedisParts, valkeyCli, waitForRedis, waitForRelays } from '../rig/redis';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
@@ -60,11 +60,7 @@ export const assertWarningIsDismissed = (cluster: OpenCluster): Promise<void> =>
   }, 30_000);
 
 export async function assertRedisIsKept(cluster: OpenCluster): Promise<void> {
-  await eventually(async () => {
-    for (const name of (await waitForRedis(cluster, INNER)).copies)
-      assert.equal(await readRedisParts(cluster, name), 'proxy relay server');
-  });
-  await waitForRedis(cluster, INNER);
+  await waitForRelays(cluster, INNER);
   assert.equal(await valkeyCli(cluster, INNER, 'INCR count'), '2');
 }
 

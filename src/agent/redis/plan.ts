@@ -128,6 +128,9 @@ function replacePrimary(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   const change = { ...nextTerm(store, recoveredAt), passedOver };
   if (primary?.canWrite === true && primary.isCopying)
     return [{ reason: 'its replicas get no copy', afterMs: 5 * MINUTE, change }];
+  // A node counts as silent only after 5 seconds.
+  if (nodes.some(({ address, report }) => address === store.elected?.address && report === undefined))
+    return [{ reason: "its primary's node does not answer", afterMs: SECOND, change }];
   const seconds = primary?.canWrite === true ? (hasBegun ? 6 : 15) : 3;
   return [{ reason: 'its primary takes no writes', afterMs: seconds * SECOND, change }];
 }

@@ -23,10 +23,11 @@ export const readNodes = ({ view, peers }: Agent): (NodeSeen & { hostname: strin
 
 export function describeRedis(agent: Agent, state: State = agent.view.known.state): RedisStatus[] {
   const nodes = readNodes(agent);
-  return (state.redis?.stores ?? []).map(({ id, app, memoryMb, isCache, members }) => {
+  return (state.redis?.stores ?? []).map(({ id, app, memoryMb, isCache, members, term = 0 }) => {
+    // A report may be from before the election that has just begun.
     const served = [agent.redis, ...nodes.map(({ report }) => report)]
       .map((report) => report?.copies[id]?.served)
-      .find(Boolean);
+      .find((each) => each !== undefined && (each.term ?? 0) >= term);
     const link = state.apps.find(({ name }) => name === app)?.redis;
     return {
       app,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { describeRedis } from '../../../src/agent/redis/status';
 import { createRandom } from '../../faults/random.mjs';
 import { IS_LONG, sample } from '../../form';
 import { RedisNodes, type RedisNode } from './fakes/redisNodes';
@@ -70,6 +71,23 @@ describe('A Redis on five nodes', () => {
       cause(cluster, primary);
       await assertWritesWithin(cluster, name === 'reboots' ? 45 : 15);
     });
+
+  it('takes writes again within 11 s if the node of the primary is silent, which leaves clients time to reconnect', async (test) => {
+    const { cluster, primary } = await start(test);
+    cluster.cutOff = [primary];
+    await assertWritesWithin(cluster, 11);
+  });
+
+  it('shows no primary from the moment that an election begins', async (test) => {
+    const { cluster, primary, replicas } = await start(test);
+    const { agent } = primary.process ?? assert.fail();
+    const { term } = cluster.store;
+    assert.equal(describeRedis(agent)[0]?.primary, primary.address);
+    cluster.remove(replicas[0]);
+    await cluster.pass(15, () => agent.view.known.state.redis?.stores[0]?.term !== term);
+    const { members, copies } = describeRedis(agent)[0] ?? assert.fail();
+    assert.deepEqual([members.length, copies], [4, []]);
+  });
 
   // DEIS_TEST_SEEDS=2000 plays more.
   for (const seed of sample(upTo(Number(process.env['DEIS_TEST_SEEDS']) || STEPS * (IS_LONG ? 4 : 1)), 5))

@@ -23,6 +23,8 @@ const Store = v.looseObject({
   members: v.array(Address),
   /** Rises with each election. Absent while Sentinels decide, which they do until every node has an agent that knows terms. */
   term: v.optional(v.number()),
+  /** The members as the term has set them. An older agent that returns after Recover Quorum may edit `members`, but not these. */
+  termMembers: v.optional(v.array(Address)),
   /** New with each election by the agents. The servers of different generations can't log in to each other. */
   generation: Word,
   /** Absent during an election. `runId` names the primary's process, because a later one may have other data. */
@@ -42,8 +44,16 @@ export const RedisRecord = v.looseObject({
 });
 export type RedisRecord = v.InferOutput<typeof RedisRecord>;
 
+/** Each reader of the record applies this, so that the members change only with the term. */
+export const withTermMembers = (record: RedisRecord): RedisRecord =>
+  record.stores.every(({ members, termMembers = members }) => members.join() === termMembers.join())
+    ? record
+    : { ...record, stores: record.stores.map((each) => ({ ...each, members: each.termMembers ?? each.members })) };
+
 export const updateRedis = (edit: (record: RedisRecord) => RedisRecord): Promise<RedisRecord> =>
-  upsert<RedisRecord>('deis.redis', RedisRecord, { kind: 'redis', stores: [], destroyed: [] }, edit);
+  upsert<RedisRecord>('deis.redis', RedisRecord, { kind: 'redis', stores: [], destroyed: [] }, (record) =>
+    edit(withTermMembers(record)),
+  );
 
 export const updateStore = (id: string, edit: (store: Store) => Store): Promise<RedisRecord> =>
   updateRedis((record) => ({ ...record, stores: record.stores.map((each) => (each.id === id ? edit(each) : each)) }));

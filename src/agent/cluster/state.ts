@@ -1,5 +1,5 @@
 /** All records together. Their objects are loose, so that an agent keeps what a newer one has written. */
-import { RedisRecord } from './redisRecord';
+import { RedisRecord, withTermMembers } from './redisRecord';
 import * as v from 'valibot';
 import { readDocker } from '../docker/api';
 import { DatabaseServerRecord } from './databaseServerRecord';
@@ -80,7 +80,8 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     installed: records.filter((record) => v.is(InstalledRecord, record)),
   };
   const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
-  return { ...state, unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
+  return {
+ ...state, redis: state.redis && withTermMembers(state.redis), unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
 }
 
 /** An unreadable record may refer to any service, domain, release, image or certificate. Remove what seems unused only if this holds. */

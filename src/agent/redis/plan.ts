@@ -24,7 +24,7 @@ export interface NodeSeen {
   readonly knowsTerms: boolean;
 }
 
-type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'elected' | 'passedOver' | 'newcomers'>;
+type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'termMembers' | 'elected' | 'passedOver' | 'newcomers'>;
 
 /** It is carried out when the same `reason` has held for `afterMs`. */
 export interface Plan {
@@ -63,6 +63,7 @@ function nextTerm(
     term,
     generation: newId(),
     members: members.toSorted(),
+    termMembers: members.toSorted(),
     elected: undefined,
     passedOver: undefined,
     newcomers: Object.fromEntries(newcomers),

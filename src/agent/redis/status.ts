@@ -38,7 +38,9 @@ export function describeRedis(agent: Agent, state: State = agent.view.known.stat
       primary: served?.primary,
       copies: served === undefined ? [] : [served.primary, ...served.replicas],
       usedBytes: served?.usedBytes,
-      warnings: nodes.flatMap(({ hostname, report }) => {
+      warnings: nodes.flatMap(({ hostname, report, knowsTerms }) => {
+        if (term > 0 && report !== undefined && !knowsTerms)
+          return `Apps on ${hostname} can't reach this Redis, because the agent there is too old. Run Repair Cluster.`;
         const problem = report?.problem ?? report?.copies[id]?.problem;
         return problem === undefined ? [] : `Redis has a problem on ${hostname}: ${problem}`;
       }),

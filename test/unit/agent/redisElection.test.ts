@@ -242,6 +242,24 @@ describe('The members of a Redis', () => {
     await assertWritesWithin(cluster, 15);
   });
 
+  it('are not changed by older agents that join after the move, but take them in once they are updated', async (test) => {
+    const { cluster, primary, replicas } = await start(test, { size: 3 });
+    const old = [cluster.addNode(), cluster.addNode()];
+    for (const node of old) Object.assign(node, { agentVersion: 9, speed: 0 });
+    // This is what one of them writes as Swarm's leader.
+    const members = cluster.nodes.map(({ address }) => address);
+    cluster.putRecord('deis.redis', { kind: 'redis', stores: [{ ...cluster.store, members }], destroyed: [] });
+    await cluster.pass(5);
+    cluster.powerOff(primary);
+    await assertWritesWithin(cluster, 15);
+    const { warnings } = describeRedis(replicas[0].process?.agent ?? assert.fail())[0] ?? assert.fail();
+    assert.match(warnings.join(), /can't reach this Redis.*Run Repair Cluster/);
+
+    cluster.mend(primary);
+    for (const node of old) Object.assign(node, { agentVersion: 10, speed: 1 });
+    await settle(cluster);
+  });
+
   it('get a primary after Recover Quorum although one of two survivors has a damaged log', async (test) => {
     const { cluster, primary, replicas } = await start(test);
     cluster.damageLog(replicas[0]);

@@ -31,6 +31,8 @@ const Store = v.looseObject({
   elected: v.optional(v.looseObject({ address: Address, runId: v.string() })),
   /** During an election and its term: the last primaries that answered, but served nothing. Their relay may be broken. */
   passedOver: v.optional(v.array(Address)),
+  /** From Recover Quorum until the next primary is elected. Only then may a damaged log be cut. */
+  isRecovering: v.optional(v.boolean()),
   /** The members that have not had a copy yet, each with the term that added it. */
   newcomers: v.optional(v.record(v.string(), v.number())),
 });

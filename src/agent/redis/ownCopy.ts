@@ -2,8 +2,9 @@
 import type { RedisCopy, Store } from '../cluster/redisRecord';
 import { log } from '../system/timing';
 import { mustSend, type Command } from './client';
+import { describeDamage } from './damagedLog';
 import { readServed, type OwnParts, type Server } from './ownParts';
-import { liveSettings, loginOf, NO_PRIMARY, peerPasswordOf, portOf, proxySettings, termOf } from './settings';
+import { liveSettings, logFolderOf, loginOf, NO_PRIMARY, peerPasswordOf, portOf, proxySettings, termOf } from './settings';
 import { removeSentinel } from './units';
 
 /** Only Sentinels read the priority. It is a mark that outlasts the agent's process, and ends with the server's. */
@@ -81,7 +82,7 @@ export class OwnCopy {
       canWrite: problem === undefined,
       isCopying: isCopying(store, server),
     };
-    return { vote, problem };
+    return { vote, problem: problem ?? describeDamage(logFolderOf(store)) };
   }
 
   /**

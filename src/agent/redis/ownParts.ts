@@ -7,6 +7,7 @@ import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 import { send, fieldsOf, mustSend, settingOf, type Login, type Reply } from './client';
+import { cutDamagedLog } from './damagedLog';
 import { LogRepair } from './logRepair';
 import { dataBytesOf, trimCache } from './memory';
 import {
@@ -21,7 +22,7 @@ import {
   STAMP,
   termOf,
 } from './settings';
-import { control, fileOf, prepareUnits, unitOf, writeSettings, type Part } from './units';
+import { control, fileOf, prepareUnits, unitOf, userOf, writeSettings, type Part } from './units';
 
 /** Undefined unless a primary answers at `login`. */
 export async function readServed(store: Store, login: Login): Promise<RedisCopy['served']> {
@@ -145,7 +146,8 @@ export class OwnParts {
     const files = logFolderOf(store);
     const aside = `${folderOf(store)}/aside`;
     const isSpare = (primary ?? this.address) !== this.address || this.address in (store.newcomers ?? {});
-    if (isSpare && existsSync(files)) {
+    if (store.isRecovering === true) await cutDamagedLog(files, userOf(store));
+    else if (isSpare && existsSync(files)) {
       await rm(aside, { recursive: true, force: true });
       await rename(files, aside);
     }

@@ -24,7 +24,7 @@ export interface NodeSeen {
   readonly knowsTerms: boolean;
 }
 
-type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'termMembers' | 'elected' | 'passedOver' | 'newcomers'>;
+type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'termMembers' | 'elected' | 'passedOver' | 'isRecovering' | 'newcomers'>;
 
 /** It is carried out when the same `reason` has held for `afterMs`. */
 export interface Plan {
@@ -99,7 +99,7 @@ function choosePrimary(store: Store, nodes: readonly NodeSeen[]): Plan[] {
     among
       .toSorted(newestFirst)
       .slice(0, 1)
-      .map(({ address, runId }) => ({ reason, afterMs, change: { elected: { address, runId } } }));
+      .map(({ address, runId }) => ({ reason, afterMs, change: { elected: { address, runId }, isRecovering: undefined } }));
 
   // A member that this term has added has confirmed nothing. Under Sentinels, a write could be on the primary alone.
   const witnesses = voters.filter(
@@ -179,7 +179,7 @@ export function planStore(store: Store, seen: Seen): Plan[] {
   const { id, members, term = 0, elected } = store;
   const { nodes, recoveredAt } = seen;
   if (term < recoveredAt)
-    return [{ reason: 'the cluster was recovered', afterMs: 0, change: nextTerm(store, recoveredAt) }];
+    return [{ reason: 'the cluster was recovered', afterMs: 0, change: { ...nextTerm(store, recoveredAt), isRecovering: true } }];
   const left = members.filter((member) => nodes.some(({ address }) => address === member));
   const added = nodes.flatMap(({ address, report, knowsTerms }) =>
     knowsTerms && report?.isInstalled === true && !members.includes(address) ? address : [],
@@ -195,9 +195,5 @@ export function planStore(store: Store, seen: Seen): Plan[] {
     .map(({ address }) => address)
     .toSorted()
     .join(', ')} are left`;
-  // A survivor whose server does not start is added anew, so that it may give up its files. Another must have data for that.
-  const voters = votersOf(store, nodes);
-  const hasData = voters.some(({ stamp }) => stamp !== undefined);
-  const kept = hasData && left.length < quorumSize(members.length) ? voters.map(({ address }) => address) : members;
-  return [{ reason, afterMs: MINUTE, change: nextTerm({ ...store, members: kept }, recoveredAt, survivors) }];
+  return [{ reason, afterMs: MINUTE, change: nextTerm(store, recoveredAt, survivors) }];
 }

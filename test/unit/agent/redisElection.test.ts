@@ -59,6 +59,17 @@ function recover(cluster: RedisNodes, gone: readonly RedisNode[]): void {
   cluster.putRecord('deis.cluster', { kind: 'cluster', secret: 'a', recoveredAt: Date.now() });
 }
 
+/** The node becomes the primary with all that it can read, and says what has happened. */
+async function assertCutsLog(cluster: RedisNodes, node: RedisNode): Promise<void> {
+  const before = cluster.acknowledged.length;
+  await cluster.pass(150, () => cluster.acknowledged.length > before);
+  assert.ok(cluster.acknowledged.length > before, explain(cluster));
+  assert.equal(cluster.primary?.address, node.address);
+  assert.deepEqual(node.server?.writes.slice(0, node.beforeDamage.length), node.beforeDamage);
+  const { warnings } = describeRedis(node.process?.agent ?? assert.fail())[0] ?? assert.fail();
+  assert.match(warnings.join(), /log was damaged.*appendonlydir\.damaged/);
+}
+
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 /** An election has about as many steps. */
 const STEPS = 30;
@@ -275,8 +286,25 @@ describe('The members of a Redis', () => {
     cluster.killServer(empty);
     empty.disk = [];
     recover(cluster, gone);
+    await assertCutsLog(cluster, primary);
+  });
+
+  for (const count of [1, 2, 5])
+    it(`get a primary after Recover Quorum although all ${count} logs that are left are damaged`, async (test) => {
+      const { cluster } = await start(test);
+      const left = cluster.nodes.slice(0, count);
+      for (const [index, node] of left.entries()) cluster.damageLog(node, 9 - index);
+      recover(cluster, cluster.nodes.slice(count));
+      await assertCutsLog(cluster, left.at(-1) ?? assert.fail());
+    });
+
+  it('cut no damaged log without Recover Quorum, also after an earlier one', async (test) => {
+    const { cluster } = await start(test, { size: 3 });
+    recover(cluster, []);
+    await cluster.pass(10);
+    for (const node of cluster.nodes) cluster.damageLog(node);
     await cluster.pass(150);
-    assert.deepEqual([cluster.store.members.length, cluster.store.elected, cluster.lost.size], [2, undefined, 0]);
+    assert.ok(cluster.nodes.every(({ server }) => server === undefined));
   });
 
   for (const count of [1, 2])

@@ -39,6 +39,7 @@ export class RedisNode {
   process: AgentProcess | undefined;
   server: FakeValkey | undefined;
   disk: readonly Write[] = [];
+  beforeDamage: readonly Write[] = [];
   /** How likely its server is to get the new writes in one tick. */
   speed = 1;
   /** What its agent knew at some earlier time, and starts with. */
@@ -52,6 +53,14 @@ export class RedisNode {
   isOff = false;
 
   constructor(readonly address: string) {}
+
+  /** Gives the exit code of the last command. */
+  runCommand(): number {
+    const command = this.commands.at(-1) ?? '';
+    if (command.includes(' mv ')) this.files.set(command.split(' ').at(-1) ?? '', '');
+    if (command.includes('valkey-check-aof --fix') && this.files.delete(DAMAGED_LOG)) this.disk = this.beforeDamage;
+    return Number(command.includes('valkey-check-aof') && this.files.has(DAMAGED_LOG));
+  }
 }
 
 export class RedisNodes {
@@ -137,7 +146,12 @@ export class RedisNodes {
     const view = new ClusterView(node.known, peers.answers, () => hints.announce());
     const agent = { address: node.address, view, peers, news: new Changes() } as Agent;
     const { files, commands } = node;
-    node.process = { isOn: true, files, commands, log: this.log, node, agent, hints, heard };
+    node.process = {
+      isOn: true, files, commands, log: this.log, node, agent, hints, heard,
+      get program() {
+        return { output: '', code: node.runCommand() };
+      },
+    };
     this.#system.on(node.process, () => {
       repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
       keepRedis(agent, hints, () => Promise.resolve());
@@ -156,10 +170,10 @@ export class RedisNodes {
     node.server = undefined;
   }
 
-  /** Its server does not start until the agent has set the log aside. */
-  damageLog(node: RedisNode): void {
-    Object.assign(node, { server: undefined, disk: [] });
-    node.files.set(DAMAGED_LOG, '');
+  /** Its server does not start until the agent has set the log aside or cut it. The damage is before the last `unreadable` writes. */
+  damageLog(node: RedisNode, unreadable = 5): void {
+    Object.assign(node, { beforeDamage: node.server?.writes.slice(0, -unreadable), server: undefined, disk: [] });
+    node.files.set(DAMAGED_LOG, '').set(`${DAMAGED_LOG}/appendonly.aof.manifest`, 'file a.incr.aof seq 1 type i\n');
   }
 
   powerOff(node: RedisNode, forgets?: number): void {

@@ -9,7 +9,7 @@ import pLimit from 'p-limit';
 import { formatSize } from '../../core/model/format';
 import type { Store } from '../cluster/redisRecord';
 import { runInBackground } from '../database/programs';
-import { AgentError, messageOf } from '../errors';
+import { AgentError, hasCode, messageOf } from '../errors';
 import { MB } from '../limits/budget';
 import { encode, mustSend, type Command, type Login } from '../redis/client';
 import { loginOf, OWN_DATABASE } from '../redis/settings';
@@ -75,13 +75,15 @@ async function requireRoom(folder: string, neededMb: number): Promise<void> {
 
 /** The file comes before the upload, because the primary can give no replica a new copy while it sends a snapshot. */
 export async function saveKeys(store: Store, file: string, signal: AbortSignal): Promise<void> {
-  await requireRoom(dirname(file), ROOM.snapshot * store.memoryMb);
   try {
+    await requireRoom(dirname(file), ROOM.snapshot * store.memoryMb);
     const [[, primary] = []] = (await mustSend(loginOf(store), ['CONFIG', 'GET', 'bind'])) as string[][];
     await runCli({ login: loginOf(store, primary), signal }, ['--rdb', file]);
   } catch (error) {
     signal.throwIfAborted();
-    throw new AgentError('busy', `The Redis of ${store.app} has not sent its keys. ${messageOf(error)}`);
+    await rm(file, { force: true });
+    const code = hasCode(error, 'diskFull') ? 'diskFull' : 'busy';
+    throw new AgentError(code, `The keys of the Redis of ${store.app} were not saved. ${messageOf(error)}`);
   }
 }
 

@@ -15,7 +15,7 @@ import { domainsOfApp } from '../cluster/domainRecord';
 import { keysOf } from '../cluster/gitRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import { isUnderstood, readState, type State } from '../cluster/state';
-import { AgentError } from '../errors';
+import { AgentError, hasCode, messageOf } from '../errors';
 import { readInstalled } from '../https/installedCalls';
 import { readPem } from '../https/store';
 import { blobsOf, listStoredTags, OWN_REGISTRY, readManifest, storedBlobFile } from '../deploy/registry';
@@ -125,13 +125,7 @@ async function removeStaged(): Promise<void> {
   for (const path of [CONTENTS_FILE, BLOBS_FOLDER]) await rm(path, { recursive: true, force: true });
 }
 
-/** Resolves with whether the backup holds the keys of a Redis. */
-export async function saveApps(repository: Repository, author: Author, signal: AbortSignal): Promise<boolean> {
-  const state = await readState();
-  const contents = await describeCluster(state);
-  const stores = (state.redis?.stores ?? []).filter(({ app }) =>
-    contents.apps.some(({ name, redis }) => name === app && redis?.hasSnapshot === true),
-  );
+function serialize(contents: Contents): string {
   const json = JSON.stringify(contents);
   if (Buffer.byteLength(json) > MAX_CONTENTS_BYTES)
     throw new AgentError(
@@ -140,16 +134,47 @@ export async function saveApps(repository: Repository, author: Author, signal: A
     );
   // What a restore would refuse must not count as a backup.
   parseContents(json);
+  return json;
+}
+
+/** Resolves with the failures, and notes in `contents` which keys the backup lacks. */
+async function stageKeys(state: State, contents: Contents, signal: AbortSignal): Promise<unknown[]> {
+  const failures: unknown[] = [];
+  for (const store of state.redis?.stores ?? []) {
+    const redis = contents.apps.find(({ name }) => name === store.app)?.redis;
+    if (redis?.hasSnapshot !== true) continue;
+    await saveKeys(store, keysFile(store.app), signal).catch((error: unknown) => {
+      signal.throwIfAborted();
+      failures.push(error);
+      redis.hasSnapshot = false;
+    });
+  }
+  return failures;
+}
+
+/** If the keys of a Redis can't be saved, it saves all else before it rejects. */
+export async function saveApps(
+  repository: Pick<Repository, 'backUpApps'>,
+  author: Author,
+  signal: AbortSignal,
+): Promise<{ hasRedis: boolean }> {
+  const state = await readState();
+  const contents = await describeCluster(state);
   const digests = contents.apps.flatMap(({ image }) => (image ? blobsOf(image.manifest) : [])).map((b) => b.digest);
   await removeStaged();
   try {
     await mkdir(BLOBS_FOLDER, { mode: 0o700 });
     // Hard links take no room, and keep the files if the registry removes an image meanwhile.
     for (const digest of new Set(digests)) await link(storedBlobFile(digest), blobFile(digest));
-    for (const store of stores) await saveKeys(store, keysFile(store.app), signal);
-    await replaceFile(CONTENTS_FILE, json, 0o600);
+    const failures = await stageKeys(state, contents, signal);
+    await replaceFile(CONTENTS_FILE, serialize(contents), 0o600);
     await repository.backUpApps([CONTENTS_FILE, BLOBS_FOLDER], author);
-    return stores.length > 0;
+    if (failures.length > 0)
+      throw new AgentError(
+        failures.every((error) => hasCode(error, 'busy')) ? 'busy' : 'failed',
+        `${failures.map(messageOf).join(' ')} All else was saved.`,
+      );
+    return { hasRedis: contents.apps.some(({ redis }) => redis?.hasSnapshot === true) };
   } finally {
     await removeStaged();
   }

@@ -113,6 +113,13 @@ export function findObstacle({ name, image }: SavedApp, lacking: readonly string
     : `The bucket has no backup of the database ${joinNames(lacking)}, so ${name} is not started. Fill it with Restore Database, then run Restore Cluster again.`;
 }
 
+function explainEmpty({ isCache, hasSnapshot }: NonNullable<SavedApp['redis']>): string {
+  if (isCache) return 'a cache is not backed up';
+  return hasSnapshot === undefined
+    ? 'this backup is from before Redis was backed up'
+    : 'its keys could not be saved in this backup. An earlier backup may have them';
+}
+
 function listNotes(state: State, app: SavedApp, kept: readonly string[], own: readonly string[]): string[] {
   const { name, redis, folder, copiedLogins, scale, settings } = app;
   const replaced = kept.filter((id) => id !== REDIS && !own.includes(id));
@@ -127,7 +134,7 @@ function listNotes(state: State, app: SavedApp, kept: readonly string[], own: re
       ? `${name} gets the Redis that a destroyed app has left, with its keys and waiting jobs. Keys of the backup are loaded only if it has none. To start without the old keys, run Destroy Redis before the restore.`
       : redis !== undefined &&
         redis.hasSnapshot !== true &&
-        `The Redis of ${name} starts empty, because ${redis.isCache ? 'a cache is not backed up' : 'this backup is from before Redis was backed up'}.`,
+        `The Redis of ${name} starts empty, because ${explainEmpty(redis)}.`,
     app.modes !== undefined &&
       `${name} comes back with these settings, which App Settings can change: ${joinNames(nameModes(app.modes))}.`,
     stopped.length > 0 &&

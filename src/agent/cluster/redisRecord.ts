@@ -83,7 +83,13 @@ const RedisCopy = v.object({
   own: v.optional(v.object({ generation: v.string(), runId: v.string(), stamp: v.number(), isPrimary: v.boolean() })),
   /** What answers through the node's proxy. */
   served: v.optional(
-    v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number(), term: v.optional(v.number()) }),
+    v.object({
+      primary: Address,
+      replicas: v.array(Address),
+      usedBytes: v.number(),
+      term: v.optional(v.number()),
+      isCache: v.optional(v.boolean()),
+    }),
   ),
   problem: v.optional(v.string()),
 });

@@ -81,7 +81,10 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
   };
   const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
   return {
- ...state, redis: state.redis && withTermMembers(state.redis), unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
+    ...state,
+    redis: state.redis && withTermMembers(state.redis),
+    unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)),
+  };
 }
 
 /** An unreadable record may refer to any service, domain, release, image or certificate. Remove what seems unused only if this holds. */

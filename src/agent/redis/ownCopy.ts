@@ -4,7 +4,16 @@ import { log } from '../system/timing';
 import { mustSend, type Command } from './client';
 import { describeDamage } from './damagedLog';
 import { readServed, type OwnParts, type Server } from './ownParts';
-import { liveSettings, logFolderOf, loginOf, NO_PRIMARY, peerPasswordOf, portOf, proxySettings, termOf } from './settings';
+import {
+  liveSettings,
+  logFolderOf,
+  loginOf,
+  NO_PRIMARY,
+  peerPasswordOf,
+  portOf,
+  proxySettings,
+  termOf,
+} from './settings';
 import { removeSentinel } from './units';
 
 /** Only Sentinels read the priority. It is a mark that outlasts the agent's process, and ends with the server's. */

@@ -11,6 +11,7 @@ import { cutDamagedLog } from './damagedLog';
 import { LogRepair } from './logRepair';
 import { dataBytesOf, trimCache } from './memory';
 import {
+  CACHE_POLICY,
   folderOf,
   liveSettings,
   logFolderOf,
@@ -40,7 +41,8 @@ export async function readServed(store: Store, login: Login): Promise<RedisCopy[
     return store.members.includes(address) && Number(lag) <= SILENT_SECONDS ? address : [];
   });
   const term = termOf(settingOf(auth) ?? '');
-  return { primary, replicas: [...new Set(replicas)], usedBytes: dataBytesOf(fields), term };
+  const isCache = fields.get('maxmemory_policy') === CACHE_POLICY;
+  return { primary, replicas: [...new Set(replicas)], usedBytes: dataBytesOf(fields), term, isCache };
 }
 
 /** A server that has loaded its data. */

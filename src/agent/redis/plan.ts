@@ -24,7 +24,10 @@ export interface NodeSeen {
   readonly knowsTerms: boolean;
 }
 
-type Decided = Pick<Store, 'term' | 'generation' | 'members' | 'termMembers' | 'elected' | 'passedOver' | 'isRecovering' | 'newcomers'>;
+type Decided = Pick<
+  Store,
+  'term' | 'generation' | 'members' | 'termMembers' | 'elected' | 'passedOver' | 'isRecovering' | 'newcomers'
+>;
 
 /** It is carried out when the same `reason` has held for `afterMs`. */
 export interface Plan {
@@ -46,7 +49,7 @@ interface Voter extends Vote {
 }
 
 /** Nodes that boot a little later get this time. */
-const LATECOMERS_MS = 20 * SECOND;
+const LATECOMERS_MS = 22 * SECOND;
 
 /** After Recover Quorum, the record may have forgotten terms, and the lost nodes may have gone on counting. Its time exceeds them all. */
 function nextTerm(
@@ -99,7 +102,11 @@ function choosePrimary(store: Store, nodes: readonly NodeSeen[]): Plan[] {
     among
       .toSorted(newestFirst)
       .slice(0, 1)
-      .map(({ address, runId }) => ({ reason, afterMs, change: { elected: { address, runId }, isRecovering: undefined } }));
+      .map(({ address, runId }) => ({
+        reason,
+        afterMs,
+        change: { elected: { address, runId }, isRecovering: undefined },
+      }));
 
   // A member that this term has added has confirmed nothing. Under Sentinels, a write could be on the primary alone.
   const witnesses = voters.filter(
@@ -154,6 +161,10 @@ function improve(store: Store, { nodes, recoveredAt }: Seen, wanted: readonly st
   if (next.length !== members.length)
     return [{ reason: `the nodes are ${wanted.toSorted().join(', ')}`, afterMs: 3 * SECOND, change }];
 
+  // Without its agent, a primary would go on evicting keys, and its node's proxy would go on bypassing the relay.
+  if (!store.isCache && nodes.some(({ report }) => report?.copies[store.id]?.served?.isCache === true))
+    return [{ reason: 'its primary is still a cache', afterMs: 10 * SECOND, change }];
+
   const isLeaving = nodes.some(({ address, isLeaving }) => isLeaving && address === elected?.address);
   const hasHeirs = witnesses.filter(({ isFit }) => isFit).length >= quorumSize(members.length - 1);
   return isLeaving && hasHeirs ? [{ reason: "its primary's node is being drained", afterMs: 0, change }] : [];
@@ -179,7 +190,13 @@ export function planStore(store: Store, seen: Seen): Plan[] {
   const { id, members, term = 0, elected } = store;
   const { nodes, recoveredAt } = seen;
   if (term < recoveredAt)
-    return [{ reason: 'the cluster was recovered', afterMs: 0, change: { ...nextTerm(store, recoveredAt), isRecovering: true } }];
+    return [
+      {
+        reason: 'the cluster was recovered',
+        afterMs: 0,
+        change: { ...nextTerm(store, recoveredAt), isRecovering: true },
+      },
+    ];
   const left = members.filter((member) => nodes.some(({ address }) => address === member));
   const added = nodes.flatMap(({ address, report, knowsTerms }) =>
     knowsTerms && report?.isInstalled === true && !members.includes(address) ? address : [],

@@ -45,10 +45,12 @@ export const loginOf = (store: Store, address?: string): Login => ({
 /** What the commands and replies that are under way may take. Beyond it, the connection that has the most is closed. */
 export const buffersMbOf = (memoryMb: number): number => Math.max(64, memoryMb);
 
+export const CACHE_POLICY = 'allkeys-lru';
+
 /** The settings that may change while the server runs. `memory.ts` explains the `maxmemory` of a cache. */
 export const liveSettings = ({ memoryMb, isCache, members }: Store) => ({
   maxmemory: `${memoryMb + (isCache ? buffersMbOf(memoryMb) : 0)}mb`,
-  'maxmemory-policy': isCache ? 'allkeys-lru' : 'noeviction',
+  'maxmemory-policy': isCache ? CACHE_POLICY : 'noeviction',
   'maxmemory-clients': `${buffersMbOf(memoryMb)}mb`,
   'proto-max-bulk-len': `${Math.min(512, Math.ceil(memoryMb / 2))}mb`,
   'client-output-buffer-limit': `replica ${buffersMbOf(memoryMb)}mb 0 0`,
@@ -112,10 +114,16 @@ export interface ProxyRoute {
   readonly port: number;
 }
 
-/** Only the relay of a primary with a majority answers. The clients of a cache don't wait for replicas, so they go past it. */
+/**
+ * Only the relay of a primary with a majority answers. The clients of a cache don't wait for replicas, so they go past it. Its check ends
+ * that when the server is no longer a cache, also on a node whose agent is down.
+ */
 const relayRoute = (store: Store): ProxyRoute => ({
   sections: '',
-  check: String.raw`  tcp-check send "PING\r\n"
+  check: store.isCache
+    ? String.raw`  tcp-check send "AUTH agent ${store.secret}\r\nCONFIG GET maxmemory-policy\r\nQUIT\r\n"
+  tcp-check expect string ${CACHE_POLICY}`
+    : String.raw`  tcp-check send "PING\r\n"
   tcp-check expect string NOAUTH`,
   checkPort: portOf(store, 'relay'),
   port: portOf(store, store.isCache ? 'server' : 'relay'),

@@ -22,7 +22,7 @@ const IN_VOLUME = '/var/lib/docker/deis-redis';
 export const unitOf = (id: string, part: Part): string => `deis-redis-${part}-${id}.service`;
 const unitFile = (id: string, part: Part): string => `/run/systemd/system/${unitOf(id, part)}`;
 /** Each has a user of its own, so that a flaw in one server does not open the files of another app. */
-const userOf = ({ slot }: Store): string => `deis-redis-${slot}`;
+export const userOf = ({ slot }: Store): string => `deis-redis-${slot}`;
 const changeAddress = (verb: string): string =>
   `/usr/bin/busybox ip address ${verb} ${REDIS_HOST}/32 dev lo scope host`;
 
@@ -131,6 +131,13 @@ export async function trimUnwrittenLog(folder: string): Promise<void> {
   }
 }
 
+/** A new agent starts it again. It stops before its files change, so that an agent that dies here leaves no former relay running. */
+async function stopOutdatedRelay(store: Store): Promise<void> {
+  const unit = await readIfPresent(unitFile(store.id, 'relay'));
+  const isCurrent = unit === unitText(store, 'relay') && (await readIfPresent(relayProgramOf(store))) === RELAY_PROGRAM;
+  if (unit !== undefined && !isCurrent) await control('stop', store.id, 'relay');
+}
+
 export async function prepareUnits(store: Store): Promise<void> {
   const user = userOf(store);
   const settings = `${REDIS_SETTINGS}/${store.id}`;
@@ -143,6 +150,7 @@ export async function prepareUnits(store: Store): Promise<void> {
   await mustRun(['install', '-d', '-m', '2750', '-g', user, settings]);
   for (const link of [`${settings}/valkey-server`, `${settings}/valkey-sentinel`])
     if (!existsSync(link)) await symlink(PROGRAM, link);
+  await stopOutdatedRelay(store);
   await write(relayProgramOf(store), RELAY_PROGRAM);
   for (const part of PARTS) await write(unitFile(store.id, part), unitText(store, part));
   await mustRun(['systemctl', 'daemon-reload']);

@@ -258,8 +258,7 @@ describe('The members of a Redis', () => {
     const old = [cluster.addNode(), cluster.addNode()];
     for (const node of old) Object.assign(node, { agentVersion: 9, speed: 0 });
     // This is what one of them writes as Swarm's leader.
-    const members = cluster.nodes.map(({ address }) => address);
-    cluster.putRecord('deis.redis', { kind: 'redis', stores: [{ ...cluster.store, members }], destroyed: [] });
+    cluster.editStore({ members: cluster.nodes.map(({ address }) => address) });
     await cluster.pass(5);
     cluster.powerOff(primary);
     await assertWritesWithin(cluster, 15);
@@ -293,7 +292,7 @@ describe('The members of a Redis', () => {
     it(`get a primary after Recover Quorum although all ${count} logs that are left are damaged`, async (test) => {
       const { cluster } = await start(test);
       const left = cluster.nodes.slice(0, count);
-      for (const [index, node] of left.entries()) cluster.damageLog(node, 9 - index);
+      for (const [index, node] of left.entries()) cluster.damageLog(node, 10 - 2 * index);
       recover(cluster, cluster.nodes.slice(count));
       await assertCutsLog(cluster, left.at(-1) ?? assert.fail());
     });

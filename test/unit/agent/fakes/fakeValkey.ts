@@ -93,6 +93,7 @@ export class FakeValkey {
       aof_last_write_status: this.hasFullDisk ? 'err' : 'ok',
       aof_last_bgrewrite_status: 'ok',
       used_memory: 0,
+      maxmemory_policy: this.settings.get('maxmemory-policy'),
       mem_not_counted_for_evict: 0,
       mem_clients_normal: 0,
       master_repl_offset: this.writes.length,

@@ -12,6 +12,7 @@ import { ClusterView } from '../../../../src/agent/cluster/clusterView';
 import type { Report } from '../../../../src/agent/cluster/peers';
 import { RECORD } from '../../../../src/agent/cluster/recordStore';
 import type { RedisRecord, Store } from '../../../../src/agent/cluster/redisRecord';
+import { encode } from '../../../../src/agent/redis/client';
 import { keepRedis } from '../../../../src/agent/redis/keepRedis';
 import { PROGRAM } from '../../../../src/agent/redis/units';
 import { transport, type RequestOptions } from '../../../../src/agent/system/http';
@@ -119,6 +120,20 @@ export class RedisNodes {
     this.swarm.configs.add({ Name, Labels: { [RECORD]: JSON.stringify(record) }, Data: '' });
   }
 
+  editStore(changes: Partial<Store>): void {
+    this.putRecord('deis.redis', { kind: 'redis', stores: [{ ...this.store, ...changes }], destroyed: [] });
+  }
+
+  /** Whether the node's proxy leads to the port of a server whose relay passes its check. */
+  bypassesRelay({ files }: RedisNode): boolean {
+    const settings = files.get(`${SETTINGS}/proxy.conf`) ?? '';
+    const [, sent = '', expected = ''] = /tcp-check send "(.*)"\s+tcp-check expect string (\S+)/.exec(settings) ?? [];
+    const request = sent.split('\\r\\n').map((line) => encode(line.split(' ')));
+    const server = this.nodes.find((node) => this.#isServing(node))?.server;
+    const reply = sent.startsWith('AUTH') ? server?.answer(request.join(''), []) : server && '-NOAUTH';
+    return settings.includes(`:${REDIS_PORTS.server}`) && reply?.includes(expected) === true;
+  }
+
   addNode(): RedisNode {
     const node = new RedisNode(`10.0.0.${this.nodes.length + 1}`);
     this.nodes.push(node);
@@ -147,7 +162,14 @@ export class RedisNodes {
     const agent = { address: node.address, view, peers, news: new Changes() } as Agent;
     const { files, commands } = node;
     node.process = {
-      isOn: true, files, commands, log: this.log, node, agent, hints, heard,
+      isOn: true,
+      files,
+      commands,
+      log: this.log,
+      node,
+      agent,
+      hints,
+      heard,
       get program() {
         return { output: '', code: node.runCommand() };
       },

@@ -120,3 +120,10 @@ describe('Another Compose project with the same names of services', () => {
     );
   });
 });
+
+it('A second name is offered as a staging copy also if deis.jsonc has another build by now', async (t) => {
+  const { computer } = await deployed(t, lone({}));
+  computer.write({ ...lone({ dockerfile: 'Dockerfile.next' }), 'Dockerfile.next': Dockerfile });
+  await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
+  assert.match(textOf(await computer.deployFromRow('staging', answering('Deploy'))), /already runs as shop/);
+});

@@ -10,7 +10,7 @@ import type { Flow } from '../shared/flow';
 import type { ComparedFile } from './proposeFile';
 
 /** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
-function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top }: ComparedFile) {
+function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top, isDraft }: ComparedFile) {
   const { id } = cluster;
   const build = named[0] && buildOf(named[0]);
   const usual = flow.questions.staging?.usualAppOf(cluster, folder);
@@ -26,9 +26,10 @@ function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top
     );
     for (const each of running) {
       const { app, plan, origin } = each;
-      // Another Dockerfile of the folder makes another app.
+      // Another Dockerfile of the folder makes another app, unless the file of the running one names it now.
       const isSameBuild = describeOrigin(origin && { ...origin, top }) === describeOrigin(build && { ...build, top });
-      if ((plan?.app ?? app) !== app || !isSameBuild) continue;
+      const isSameFile = plan?.isFromFile === true && isDraft !== true;
+      if ((plan?.app ?? app) !== app || !(isSameBuild || isSameFile)) continue;
       if (app === usual || app === namesake) return app;
       if (origin?.top === top && (await hasCommit(flow.parts.deps.deployTools, folder, each, context.signal)))
         return app;

@@ -77,7 +77,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     state: 'healthy',
     software: describeSoftware(swarmPlatform),
     domain: DOMAIN,
-    nodes: [],
+    nodes: core.nodes,
     units: [],
     platform: { state: 'complete' },
     database: { databases: [...linked('database'), ...core.keptData.map((app) => ({ app, state: 'kept' }))] },
@@ -124,6 +124,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   const core = {
     /** The destroyed apps whose database the cluster has kept. */
     keptData: [] as string[],
+    nodes: [] as object[],
     gitProgram: 'git',
     snapshot,
     runner,

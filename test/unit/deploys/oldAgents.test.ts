@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { findOlderAgents, requireFloor } from '../../../src/agent/cluster/versions';
 import { needOf, OLDEST_AGENT } from '../../../src/protocol';
-import { answering, Computer, textOf } from './computer';
+import { redisCommands } from '../../../src/ui/redis/commands';
+import { Target } from '../../../src/ui/target';
+import { answering, CLUSTER, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 async function shop(t: TestContext) {
@@ -54,6 +56,15 @@ describe('An agent below the floor', () => {
 });
 
 describe('An agent at the floor', () => {
+  it('makes Add Redis say that a failover may still lose writes', async (t) => {
+    const { computer } = await shop(t);
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
+    const offer = async () => textOf(await computer.run(redisCommands['deis.redis.add'] ?? assert.fail(), row, answering()));
+    assert.doesNotMatch(await offer(), /Repair Cluster/);
+    computer.core.nodes = [{ name: 'node-3', upkeep: { isAgentOld: true } }];
+    assert.match(await offer(), /can still lose the last writes.*Repair Cluster/);
+  });
+
   it('takes a deploy, and stops no push at another node', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);
     cluster.version = OLDEST_AGENT;

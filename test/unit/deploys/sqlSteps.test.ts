@@ -150,6 +150,29 @@ it("A coding agent's deploy stops at a new step, and applies it after the user h
   assert.deepEqual(applied, ['002_phone.sql']);
 });
 
+describe('A program whose deploy does not apply deis.jsonc', () => {
+  it('stops at a new step all the same, and can apply it', async (t) => {
+    const { computer, applied, code } = await deployed(t);
+    computer.write(PHONE);
+    assert.match(textOf(await computer.deployAsProgram('shop', '', { port: 80 }), 'error'), /002_phone.sql/);
+    await computer.deployAsProgram('shop', '', { port: 80, sql: 'apply' });
+    assert.deepEqual([code(), applied], ['new', ['002_phone.sql']]);
+  });
+
+  it('never applies a step that the file above its folder skips', async (t) => {
+    const withSkip = (skip?: string[]): Files => ({
+      'deis.jsonc': JSON.stringify({
+        apps: { shop: { folder: 'api', database: true, init: { sql: ['migrations/'], skip } } },
+      }),
+    });
+    const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]\n';
+    const { computer, applied } = await deployWithSql(t, { ...USERS, ...withSkip(), 'api/Dockerfile': Dockerfile });
+    computer.write({ ...PHONE, ...MAIL, ...withSkip(Object.keys(MAIL)) });
+    assert.equal(textOf(await computer.deployAsProgram('shop', 'api', { sql: 'apply' }), 'error'), '');
+    assert.deepEqual(applied, ['002_phone.sql']);
+  });
+});
+
 const UNATTENDED = {
   'A push': async ({ computer }: Site, sql?: string) => {
     if (sql !== undefined) process.env['GIT_PUSH_OPTION_0'] = `sql=${sql}`;

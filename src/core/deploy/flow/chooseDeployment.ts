@@ -31,17 +31,13 @@ async function fromFolder(flow: Flow, request: FolderRequest): Promise<Deploymen
 /** Says that a deis.jsonc was left out. Where it could apply, only a program needs that, because it sees no dialog. */
 async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<Deployment> {
   const { cluster, source } = deployment.request;
-  const noted = (notices: readonly string[]): Deployment => ({
-    ...deployment,
-    notices: [...deployment.notices, ...notices],
-  });
   if (source.kind === 'image') return deployment;
   if (!hasAbility(cluster, 'databases')) {
     const notice = `${APP_FILE} does not apply on ${cluster.software.title}, so the app gets none of its databases, values and settings.`;
-    return (await hasAppFile(flow, source)) ? noted([notice]) : deployment;
+    return (await hasAppFile(flow, source)) ? { ...deployment, notices: [...deployment.notices, notice] } : deployment;
   }
   if (flow.questions.hasUser || deployment.declared?.isDraft === false || source.kind !== 'docker') return deployment;
-  return noted(await checkUnappliedFile(flow, deployment.request, source.folder));
+  return await checkUnappliedFile(flow, deployment, source.folder);
 }
 
 export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {

@@ -129,6 +129,22 @@ describe('An app whose image has such a file', () => {
     }
   });
 
+  it('is asked about again after a rollback to that image, which takes the stored values away', async (t) => {
+    const { cluster, computer } = await running(t, FILE);
+    const old = cluster.record('shop').releases[0]?.version ?? assert.fail();
+    await computer.deploy('', choosing('Store'));
+    await computer.rollBack('shop', old);
+    assert.deepEqual(await computer.readConfig('shop'), { SET: 'new' });
+    assert.match(await errorOf(computer.deployAsProgram('shop')), /would lose these values: PAY_KEY, COLOUR\./);
+  });
+
+  it('keeps a list that names this computer beside a real host', async (t) => {
+    const { computer } = await running(t, FILE);
+    computer.write({ '.env': 'ALLOWED_HOSTS=localhost,shop.example\nORIGINS=http://localhost:3000, http://127.0.0.1' });
+    await computer.deploy('', choosing('Store'));
+    assert.deepEqual(await computer.readConfig('shop'), { SET: 'new', ALLOWED_HOSTS: 'localhost,shop.example' });
+  });
+
   it('stops a program until the values are set', async (t) => {
     const { cluster, computer } = await running(t);
     assert.match(await errorOf(computer.deployAsProgram('shop', '', {})), /PAY_KEY, COLOUR.*"dropEnvFile": true/);

@@ -59,7 +59,8 @@ describe('An agent at the floor', () => {
   it('makes Add Redis say that a failover may still lose writes', async (t) => {
     const { computer } = await shop(t);
     const row = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
-    const offer = async () => textOf(await computer.run(redisCommands['deis.redis.add'] ?? assert.fail(), row, answering()));
+    const offer = async () =>
+      textOf(await computer.run(redisCommands['deis.redis.add'] ?? assert.fail(), row, answering()));
     assert.doesNotMatch(await offer(), /Repair Cluster/);
     computer.core.nodes = [{ name: 'node-3', upkeep: { isAgentOld: true } }];
     assert.match(await offer(), /can still lose the last writes.*Repair Cluster/);

@@ -25,6 +25,10 @@ function rankOf(file: string): number {
   return index < 0 ? 0.5 : index;
 }
 
+/** The running app may rely on the other entries of a list such as `localhost,shop.example`. */
+const isOnlyLocal = (name: string, value: string): boolean =>
+  value.split(/[\s,]+/).every((entry) => pointsToThisComputer(name, entry));
+
 /** What the app would lose. `running` are the names that its processes get from the cluster. */
 async function readOffer(
   { folders, changes }: Deploy,
@@ -51,7 +55,7 @@ async function readOffer(
     for (const [name, line] of 'lines' in read ? read.lines : []) {
       if (line.problem === undefined) known.set(name, line.value);
       if (!isLost(name, line)) continue;
-      if (isDebugSwitch(name, line.value) || pointsToThisComputer(name, line.value)) unfit.add(name);
+      if (isDebugSwitch(name, line.value) || isOnlyLocal(name, line.value)) unfit.add(name);
       else if (line.problem !== undefined) problems.push(`${file} can't be stored. ${line.problem}`);
       else {
         replaces ||= (values[name] ?? line.value) !== line.value;

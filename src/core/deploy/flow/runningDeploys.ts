@@ -38,10 +38,13 @@ export class RunningDeploys {
       return await parts.operations.beside(cluster.id, context.signal, async (signal) => {
         const run = await parts.runner.open(cluster.id, signal);
         const keyOf = (app: string): string => `withoutEnvFiles/${cluster.id}/${app}`;
-        const questionsOf = (app: string) => ({
-          ...questions.duringRollout({ cluster, app }),
-          hasLeftEnvFiles: workspace?.get(keyOf(app)) === true,
-        });
+        const questionsOf = (app: string) => {
+          const release = workspace?.get(keyOf(app));
+          return {
+            ...questions.duringRollout({ cluster, app }),
+            ...(typeof release === 'number' && { releaseWithoutEnvFiles: release }),
+          };
+        };
         const rollout = await Rollout.begin({ parts, run, apps, written, context, questionsOf });
         running.rollout = rollout;
         try {
@@ -49,7 +52,7 @@ export class RunningDeploys {
         } catch (error) {
           throw await rollout.explain(error);
         } finally {
-          if (rollout.isReleased) for (const app of running.apps) await workspace?.update(keyOf(app), true);
+          for (const [app, release] of rollout.versions) await workspace?.update(keyOf(app), release);
         }
       });
     } finally {

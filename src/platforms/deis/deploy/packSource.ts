@@ -15,10 +15,15 @@ import { withController } from '../apps/withController';
 /** The controller does not record which files an image was built with, so only the workspace remembers that this is settled. */
 async function storeValuesOfImage(run: Run, deploy: Deploy, build: BuildWithoutFiles): Promise<void> {
   const { app, context } = deploy;
-  if (build.envFiles.length === 0 || context.hasLeftEnvFiles === true) return;
+  const { releaseWithoutEnvFiles = Infinity } = context;
+  if (build.envFiles.length === 0) return;
   const running = await withController(run, async (controller) => {
     const images = (await controller.listApps()).some(({ id }) => id === app) ? await controller.listBuilds(app) : [];
-    return images.some(({ releases }) => releases.length > 0) ? await controller.getConfig(app) : undefined;
+    const newest = Math.max(...images.flatMap(({ releases }) => releases));
+    // A rollback runs an earlier image under a new number.
+    const current = images.find(({ releases }) => releases.includes(newest));
+    const isEarlier = current?.releases.some((version) => version < releaseWithoutEnvFiles) === true;
+    return isEarlier ? await controller.getConfig(app) : undefined;
   });
   if (running === undefined) return;
   const rules = { configKeyProblem, configValueProblem };

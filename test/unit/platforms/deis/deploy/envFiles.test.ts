@@ -24,6 +24,20 @@ describe('A deploy of a folder with an .env file that git ignores', () => {
     await assert.rejects(deploy(undefined, source, tools), /would lose these values: PAY_KEY.*"dropEnvFile": true/);
   });
 
+  it('stops again only after a rollback to an image from before the answer', async (t) => {
+    const shop = v1.controller.add('shop', 1);
+    shop.images.push({ types: ['web'], releases: [4] });
+    const context = { write: () => undefined, releaseWithoutEnvFiles: 4 };
+    const request = { ...tools, app: 'shop', context } as unknown as Deploy;
+    const build = { folder: await folderOf(t, files), dockerfile: files.Dockerfile };
+    const pack = () => packSource({ ...v1.run, signal: t.signal }, request, build);
+
+    await pack();
+    shop.images[0]?.releases.push(5);
+
+    await assert.rejects(pack(), /would lose these values: PAY_KEY/);
+  });
+
   it('sends only the public lines, and stores the values if the user wants that', async (t) => {
     const shop = v1.controller.add('shop', 1);
     const context = { write: () => undefined, askAboutEnvFiles: ({ choices }: EnvFileOffer) => choices[0]?.values };

@@ -101,6 +101,19 @@ export function withProxy(inputs: BuildInputs, proxy: Values): BuildInputs {
   };
 }
 
+/**
+ * Keeps a git key for one app away from the others. Apps that mount a cache at the same path would share it, and a frontend from
+ * `# syntax=` can mount any cache whose name it knows. Buildx would also run git as root, with values such as GIT_TRACE in its environment.
+ */
+export function withIsolation(inputs: BuildInputs, app: string, clusterSecret: string): BuildInputs {
+  const caches = createHmac('sha256', clusterSecret).update(`build cache ${app}`).digest('hex').slice(0, 32);
+  return {
+    ...inputs,
+    flags: [...inputs.flags, `--build-arg=BUILDKIT_CACHE_MOUNT_NS=${caches}`],
+    env: { ...inputs.env, BUILDX_GIT_INFO: 'false' },
+  };
+}
+
 /** Says what the build gets, and why it does not get the rest. The `lacking` names are allowed, but have no value. */
 function describe(
   instructions: readonly Instruction[],

@@ -20,7 +20,7 @@ import { runProgram } from '../system/program';
 import { MINUTE, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
 import { baseFinder } from './baseImage';
-import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
+import { planBuildInputs, withIsolation, withProxy, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
@@ -85,7 +85,7 @@ export class Builder {
     stream: Stream,
     id: string,
     { app, logins = [], commit }: ArchiveInput,
-    values: AppValues,
+    { clusterSecret, ...values }: AppValues & { readonly clusterSecret: string },
     onBase: (digest: string) => void,
   ): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
@@ -98,7 +98,7 @@ export class Builder {
       if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
       const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
       const { proxy } = parseNodeNetwork(await readIfPresent(NODE_NETWORK_FILE));
-      const planned = planBuildInputs(withoutSyntaxDownload(dockerfile), values);
+      const planned = withIsolation(planBuildInputs(withoutSyntaxDownload(dockerfile), values), app, clusterSecret);
       const inputs = await withSourceVersion(withProxy(planned, proxy), commit, context, stream.signal);
       for (const text of inputs.notes) stream.send({ event: 'output', text });
       const warn = (text: string): void => stream.send({ event: 'warning', text });
@@ -109,7 +109,7 @@ export class Builder {
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(stream, 'build', 'Building the image', (signal) =>
         this.limits.duringBuild(() =>
-          withLoginFile(logins, proxy, () => runBuild(stream, { app, folder, id }, inputs, signal, onBase)),
+          withLoginFile(logins, proxy, () => runBuild(stream, { folder, id }, inputs, signal, onBase)),
         ),
       );
       return {
@@ -170,7 +170,7 @@ export class Builder {
 
 async function runBuild(
   stream: Stream,
-  { app, folder, id }: { readonly app: string; readonly folder: string; readonly id: string },
+  { folder, id }: { readonly folder: string; readonly id: string },
   inputs: BuildInputs,
   signal: AbortSignal,
   onBase: (digest: string) => void,
@@ -188,8 +188,6 @@ async function runBuild(
     '--progress=plain',
     `--cgroup-parent=${BUILD_GROUP}`,
     `--build-arg=${BUILD_HEAP}=${heapMb}`,
-    // Otherwise all apps that mount a cache at the same path would share it.
-    `--build-arg=BUILDKIT_CACHE_MOUNT_NS=${app}`,
     ...inputs.flags,
     `--tag=${stagedName(id)}`,
     `--file=${folder}/Dockerfile`,

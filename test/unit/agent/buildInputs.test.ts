@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planBuildInputs, type AppValues } from '../../../src/agent/deploy/buildInputs';
+import { planBuildInputs, withIsolation, type AppValues } from '../../../src/agent/deploy/buildInputs';
 import { adviseOnSyntax, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
 
 const plan = (steps: string, values: Partial<AppValues>) =>
@@ -90,5 +90,20 @@ describe('The line # syntax=', () => {
       'CMD --help',
     ])
       assert.ok(!isKept(step), step);
+  });
+});
+
+describe('The build of one app', () => {
+  const inputs = plan('ARG GIT_TRACE', { config: { GIT_TRACE: '/root/file' }, listed: ['GIT_TRACE'] });
+  const cachesOf = (app: string, secret: string) =>
+    withIsolation(inputs, app, secret).flags.find((flag) => flag.startsWith('--build-arg=BUILDKIT_CACHE_MOUNT_NS='));
+
+  it("finds its caches again, under a name that another app can't work out without the cluster's secret", () => {
+    assert.equal(cachesOf('shop', 'one'), cachesOf('shop', 'one'));
+    assert.equal(new Set([cachesOf('shop', 'one'), cachesOf('shop', 'two'), cachesOf('staging', 'one')]).size, 3);
+  });
+
+  it('starts no git on the node, which would obey its values', () => {
+    assert.deepEqual(withIsolation(inputs, 'shop', 'one').env, { GIT_TRACE: '/root/file', BUILDX_GIT_INFO: 'false' });
   });
 });

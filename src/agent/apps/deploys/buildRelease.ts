@@ -82,6 +82,8 @@ async function makeImage(
     listed,
     fromFiles: joinPublicFiles(kept.publicFiles),
     publicHashes: data.build?.publicHashes,
+    // Without the cluster's record, this build gets caches of its own.
+    clusterSecret: agent.view.known.state.cluster?.secret ?? id,
   };
   return { ...(await agent.builder.build(stream, id, input, values, onBase)), ...kept };
 }

@@ -3,7 +3,7 @@ import { covers } from '../../core/model/apps/wildcards';
 import { LOCAL_DOMAIN, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import { MAX_SUBJECT } from '../../protocol/checks';
-import { httpsOfferOf } from '../router/httpsOffer';
+import { httpsOfferOf, ordersCertificates } from '../router/httpsOffer';
 import { allNames, type Routing } from '../router/routes';
 
 /** An outside login is told who asks, or where the visitor returns to. */
@@ -27,5 +27,6 @@ export function judgeRedirect(
   // A trusted proxy may have a certificate of its own.
   const isCertified =
     trustedProxies.length > 0 || tls?.certificates.some(({ host }) => covers(host, to.hostname)) === true;
-  return isCertified ? {} : { needsCertificate: true };
+  if (isCertified) return {};
+  return ordersCertificates(routing) ? { needsCertificate: true } : { needsHttps: true };
 }

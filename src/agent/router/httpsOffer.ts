@@ -9,3 +9,6 @@ export function httpsOfferOf({ domain, tls, trustedProxies = [] }: Routing): Htt
   if (hasLocalHttps(domain)) return 'local';
   return tls !== undefined || trustedProxies.length > 0 ? 'on' : 'off';
 }
+
+/** While HTTPS is off, the routers still serve the owner's certificates, but no other one is on its way. */
+export const ordersCertificates = ({ tls }: Routing): boolean => tls?.thumbprint !== undefined;

@@ -104,6 +104,14 @@ describe('The checks of running apps', () => {
       assert.deepEqual(await kinds(), []);
     });
 
+  it("An app is not told to wait for a certificate while HTTPS is off, and another has its owner's", async (test) => {
+    const { cluster, seen, router, read } = await withShop(test);
+    seen.headers = { 'set-cookie': ['id=1; HttpOnly; Secure'] };
+    router.served = { ...uncertified, tls: { certificates: uncertified.tls?.certificates ?? [] } };
+    await cluster.pass(30);
+    assert.match((await read())[0]?.text ?? '', /Run Enable HTTPS/);
+  });
+
   it('Later data is found within minutes, stays while its node fails to answer, and ends with its cause', async (test) => {
     const { cluster, seen, names } = await withShop(test);
     await cluster.pass(600);

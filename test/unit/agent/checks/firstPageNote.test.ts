@@ -42,6 +42,12 @@ describe('The end of a deploy', () => {
     assert.equal(noteFor('https://shop.test', { ...other, trustedProxies: ['10.0.0.0/8'] }), '');
   });
 
+  it("offers HTTPS if it is off, although another app has its owner's certificate", () => {
+    const tls = { certificates: withCertificate('blog.test').tls?.certificates ?? [] };
+    assert.match(noteFor('https://shop.test', { tls }), /Run Enable HTTPS/);
+    assert.equal(noteFor('https://blog.test', { tls }), '');
+  });
+
   it('says nothing of another app, or of an outside login', () => {
     for (const location of [
       'http://blog.test',

@@ -113,7 +113,7 @@ const warnOfAddresses = (state: State, site: readonly AppRecord[]): string[] => 
   return served.length < 2
     ? []
     : [
-        `${joinNames(served.map(({ name }) => name))} have addresses of their own, so a page that calls another one must send cookies, as fetch does with credentials: "include". A path such as /api needs nothing.`,
+        `${joinNames(served.map(({ name }) => name))} have addresses of their own, and each asks for the password once. A page can call another address only after that, and must send cookies, as fetch does with credentials: "include". A path such as /api needs nothing.`,
       ];
 };
 

@@ -70,8 +70,9 @@ const whileClosed = (routes: readonly Route[]): string =>
   http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }`
     : '';
 
-const setCookie = (routes: readonly Route[], domain: string, condition: string): string =>
-  `  http-after-response add-header Set-Cookie "%[${detail(routes, 'cookie')}]=%[var(txn.token)]; Path=/${domain}; Max-Age=${COOKIE_SECONDS}; HttpOnly; SameSite=Lax%[var(txn.forwardedProto,http),regsub(^http,),regsub(s,;Secure)]" if { var(txn.entered) -m bool } ${condition}`;
+/** It has no Domain, because others may run hosts below the cluster's domain, above all at sslip.io. So each address asks once. */
+const setCookie = (routes: readonly Route[]): string =>
+  `  http-after-response add-header Set-Cookie "%[${detail(routes, 'cookie')}]=%[var(txn.token)]; Path=/; Max-Age=${COOKIE_SECONDS}; HttpOnly; SameSite=Lax%[var(txn.forwardedProto,http),regsub(^http,),regsub(s,;Secure)]" if { var(txn.entered) -m bool }`;
 
 /**
  * For the public frontend, after `pathRules` and before `COUNTING_RULES`. `allow` skips all further rules, so a stopped request is not
@@ -92,8 +93,7 @@ ${whileClosed(routes)}
   http-after-response del-header cache-control -m end if gated
   http-after-response del-header surrogate-control if gated
   http-after-response add-header Cache-Control "private, no-store" if gated
-${setCookie(routes, '', '')}
-${setCookie(routes, `; Domain=%[${detail(routes, 'cookieDomain')}]`, `!{ ${detail(routes, 'cookieDomain')} -m str -- ${NONE} }`)}`;
+${setCookie(routes)}`;
 
 /** It precedes the choice of the app's own backend. A stopped request has no entry, and meets no condition of the other backends. */
 export const CHOOSE_GATE = '  use_backend gate if gated !{ var(txn.entry) -m found }';

@@ -162,11 +162,11 @@ describe('A password', { timeout: 120_000 }, () => {
       assert.equal(site.reached().length, before);
     });
 
-  it("also opens the site's other address, which its pages may call", async (t) => {
+  it("gives its cookie to no other host, and lets the site's pages call its other address", async (t) => {
     const site = await startSite(t, { isApiPublic: true });
     await site.serve({ password }, { domain: 'example.test' });
     const { headers } = await site.visit('shop.test/', { headers: basic('right') });
-    assert.match(headers['set-cookie']?.[1] ?? '', /; Domain=example\.test;/);
+    assert.doesNotMatch(headers['set-cookie']?.join() ?? assert.fail(), /Domain=/i);
     assert.equal((await site.visit('shop-api.test/', { headers: { cookie: cookieIn({ headers }) } })).status, 200);
     const before = site.reached().length;
     const preflight = (origin: string) =>

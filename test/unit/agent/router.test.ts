@@ -6,6 +6,7 @@ import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { State } from '../../../src/agent/cluster/state';
 import { isUneven } from '../../../src/agent/daemon/reconcile';
 import type { Container } from '../../../src/protocol';
+import { haproxyFiles } from '../../../src/agent/router/haproxyConfig';
 import { toContainer } from '../../../src/agent/router/ownContainers';
 import { planRoutes } from '../../../src/agent/router/routes';
 import { describeApps } from '../../../src/agent/daemon/status';
@@ -128,5 +129,15 @@ describe("The agent's view of a fault", () => {
     assert.equal(isUneven(on('aab'), ['a', 'b']), false);
     assert.equal(isUneven(on('ab'), ['a', 'b', 'c']), false);
     assert.equal(isUneven(on('aaa'), []), false);
+  });
+});
+
+describe("A password's cookie", () => {
+  it("is not sent to the other hosts below the cluster's domain, also if the site has several addresses", () => {
+    const modes = { password: { text: 'a'.repeat(20), open: [] } };
+    const routing = planRoutes(state(['shop', 'shop-api'].map((name) => ({ ...app(name), modes }))), []);
+    const files = [...haproxyFiles('10.0.0.1', routing).values()].join();
+    assert.match(files, /Set-Cookie .*txn\.token/);
+    assert.doesNotMatch(files, /Domain=/i);
   });
 });

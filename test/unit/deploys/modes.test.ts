@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
+import { changeApp } from '../../../src/agent/apps/changes/change';
 import { parseContents } from '../../../src/agent/backups/contents';
-import { describeCluster } from '../../../src/agent/backups/saveApps';
+import { describeCluster, describeWithoutImage } from '../../../src/agent/backups/saveApps';
 import { removeAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
 import { CLUSTER_NAME } from '../../../src/agent/cluster/clusterRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
@@ -16,6 +17,7 @@ import { GIT_HANDLERS } from '../../../src/agent/git/keys';
 import { jobsOf } from '../../../src/agent/jobs/definitions/describeJobs';
 import { claimWithPaths, savedAppOf } from '../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../src/agent/restore/cluster/endPause';
+import { withConfiguration, withImage } from '../../../src/agent/restore/cluster/finishApp';
 import { DAY } from '../../../src/agent/system/timing';
 import { runLine } from '../../../src/agent/terminal/session';
 import { healthsOf } from '../../../src/ui/apps/appProcesses';
@@ -248,6 +250,35 @@ describe('The modes', () => {
     await cluster.onAgent((agent) => endPause(agent, UNREAD_STREAM, { cluster: 'new' }));
     assert.deepEqual([cluster.record('shop').pause, modesOf('shop')?.areJobsOff], [undefined, true]);
   });
+
+  for (const [name, other] of [
+    ['shop-api', 'shop'],
+    ['shop', 'shop-api'],
+  ] as const)
+    it(`of today's site cover ${name} when it is restored from an earlier backup`, LEFT_TO_CI, async (t) => {
+      const { cluster, computer, deis, modesOf } = await start(t, { isDeployed: false });
+      computer.write(fileOf({ database: false, env: {} }));
+      await computer.deployAsProgram('shop');
+      await deis('password:on -a shop');
+      const saved = await cluster.onAgent(async () => describeWithoutImage(await readState(), cluster.record(name)));
+      const contents = parseContents(
+        JSON.stringify({ format: 2, trustedProxies: [], gitKeys: [], certificates: [], apps: [saved] }),
+      );
+      for (const line of ['password:on -a shop', 'maintenance:on -a shop', `jobs:off -a ${other}`]) await deis(line);
+      await computer.core.apps.destroy(CLUSTER, name, CONTEXT);
+
+      await cluster.onAgent(async (agent) => {
+        const app = savedAppOf(contents, name);
+        const backup = { id: 'aaaaaaaa', cluster: 'old', takenAt: 1 };
+        const request = { app: name, what: 'restore' } as const;
+        await claimWithPaths(agent, { state: await readState(), contents, app, backup }, CONTEXT.signal);
+        await changeApp(agent, UNREAD_STREAM, request, async (each) => withConfiguration(await readState(), each, app));
+        await changeApp(agent, UNREAD_STREAM, request, async (each) => withImage(each, app));
+      });
+
+      const { password, maintenance = assert.fail() } = modesOf(other) ?? {};
+      assert.deepEqual({ ...modesOf(name), gateChangedAt: 0 }, { password, maintenance, gateChangedAt: 0 });
+    });
 });
 
 describe('A folder that runs, and is deployed under a second name', () => {

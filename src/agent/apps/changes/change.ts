@@ -210,7 +210,7 @@ async function carryOut(
   let running: AppRecord;
   let hasMadeRoom = false;
   try {
-    const settle = () => settleModes(old, { before, data, isDeploy: what === 'deploy' });
+    const settle = () => settleModes(old, { before, data, what });
     const current = { ...app, modes: await patiently(settle, stream.signal) };
     const rollOut = { old, app: current, data, startSeconds, checkLock };
     running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));

@@ -4,12 +4,17 @@ import type { ModesRecord } from '../../cluster/modesRecord';
 import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { readState, type State } from '../../cluster/state';
 import { gateChangedAt } from '../../router/gates';
+import type { ChangeKind } from '../releases/changeKind';
 import { findPlan } from '../releases/keptPlans';
 
-/** What the app has of its own stays. Only a new app also takes over the pause. */
-function inherit(app: AppRecord, site: ModesRecord, isNew: boolean): AppRecord {
-  const { password = site.password, maintenance = site.maintenance, areJobsOff } = app.modes ?? {};
-  const modes = { password, maintenance, areJobsOff: areJobsOff ?? (isNew ? site.areJobsOff : undefined) };
+/** What the app has of its own stays, unless it is from a backup and so may be outdated. Only a new app also takes over the pause. */
+function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 'backup'): AppRecord {
+  const [first, second] = origin === 'backup' ? [site, app.modes] : [app.modes, site];
+  const modes = {
+    password: first?.password ?? second?.password,
+    maintenance: first?.maintenance ?? second?.maintenance,
+    areJobsOff: app.modes?.areJobsOff ?? (origin === 'new' ? site.areJobsOff : undefined),
+  };
   return { ...app, modes: { ...modes, gateChangedAt: Math.max(Date.now(), gateChangedAt(app) + 1) } };
 }
 
@@ -28,13 +33,15 @@ async function findSiteModes({ apps }: State, site: string, joining: string): Pr
  */
 export async function settleModes(
   { name, releases }: AppRecord,
-  { before, data, isDeploy }: { before: ReleaseData; data: ReleaseData; isDeploy: boolean },
+  { before, data, what }: { before: ReleaseData; data: ReleaseData; what: ChangeKind },
 ): Promise<ModesRecord | undefined> {
   const state = await readState();
   const isNew = releases.every(({ tag }) => tag === undefined);
   const site = data.build?.record?.site ?? findPlan(state, name)?.app;
-  const joins = isDeploy && (isNew || (site !== name && data.build?.record?.site !== before.build?.record?.site));
+  const hasMoved = site !== name && data.build?.record?.site !== before.build?.record?.site;
+  const joins = what === 'restore' || (what === 'deploy' && (isNew || hasMoved));
   const ofSite = joins && site !== undefined ? await findSiteModes(state, site, name) : undefined;
   if (ofSite === undefined) return state.apps.find((each) => each.name === name)?.modes;
-  return (await updateApp(name, (app) => inherit(app, ofSite, isNew))).modes;
+  const origin = what === 'restore' ? 'backup' : isNew ? 'new' : 'running';
+  return (await updateApp(name, (app) => inherit(app, ofSite, origin))).modes;
 }

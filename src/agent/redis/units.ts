@@ -46,11 +46,11 @@ MemoryMax=${2 * store.memoryMb + buffersMbOf(store.memoryMb) + 64}M
 MemorySwapMax=0
 OOMPolicy=continue`,
     relay: `${user}
-ExecStart=/usr/bin/node --max-semi-space-size=1 ${relayProgramOf(store)} ${fileOf(store, 'relay')}
+# The heap has the limit. MemoryMax would also count the kernel's socket buffers, which slow clients can fill.
+ExecStart=/usr/bin/node --max-semi-space-size=1 --optimize-for-size --max-old-space-size=256 ${relayProgramOf(store)} ${fileOf(store, 'relay')}
 Environment=MALLOC_ARENA_MAX=1
 RestartSec=1
-LimitNOFILE=20480
-MemoryMax=256M`,
+LimitNOFILE=20480`,
     sentinel: `${valkey}\nRestartSec=2\nMemorySwapMax=0\nNice=-5`,
     proxy: `ExecStartPre=-${changeAddress('add')}
 ExecStart=/usr/sbin/haproxy -db -f ${fileOf(store, 'proxy')}

@@ -3,7 +3,7 @@ import { installCommand, OLDEST_AGENT, UPLOAD_COMMAND } from '../../../protocol'
 import { BEFORE_REBOOT } from '../../../protocol/upkeep';
 import { ClusterError, ignoring } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
-import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
+import { nodeNamed, onEachNode, withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
@@ -44,18 +44,19 @@ export async function installAgent(run: Run, name: string, { willReboot = false 
   });
 }
 
-/** The nodes whose agent is missing or outdated, or has a part that does not answer. */
-const findNodesToInstall = (run: Run): Promise<string[]> =>
-  nodesLacking(run, async (node) => {
+/**
+ * The nodes whose agent is missing or outdated, or has a part that does not answer. Silent ones come first: the router of a node without
+ * an agent keeps its old routes, so it would fail requests after the deploy that another node waits for.
+ */
+async function findNodesToInstall(run: Run): Promise<string[]> {
+  const outcomes = await onEachNode(run, async (node) => {
     const status = await readStatus(node, run.signal);
     const isWhole = Object.values(status.parts).every(Boolean) && (status.upkeep?.missingPackages ?? []).length === 0;
     return isWhole && !(await isOutdated(status));
   });
-
-/** The router of a node without an agent keeps its old routes, so it would fail requests after the deploy that another node waits for. */
-async function silentFirst(run: Run, names: readonly string[]): Promise<string[]> {
-  const silent = await nodesLacking(run, (node) => readStatus(node, run.signal).then(() => true));
-  return names.toSorted((a, b) => Number(silent.includes(b)) - Number(silent.includes(a)));
+  const silent = outcomes.filter((each) => 'error' in each);
+  const lacking = outcomes.filter((each) => 'value' in each && !each.value);
+  return [...silent, ...lacking].map(({ name }) => name);
 }
 
 /** The agents need a moment to learn each other's new version. Until then, they would refuse the command that the user repeats. */
@@ -102,7 +103,7 @@ export const agentStep: Step = {
     };
     if (run.journal.data.isFormed === true) {
       // One at a time, so that the others keep the quorum and serve the apps.
-      for (const name of await silentFirst(run, names)) await install(name);
+      for (const name of names) await install(name);
       await waitUntilKnown(run, names);
       return;
     }

@@ -16,6 +16,8 @@ export const Container = v.object({
   /** Swarm's slot. Numbers may have gaps. */
   number: v.number(),
   version: v.number(),
+  /** It also differs after a restart. Absent at an agent before version 10. */
+  generation: v.optional(v.string()),
   /** `up`: a web process listens; any other has run for some seconds. */
   state: v.picklist(['starting', 'up', 'stopping']),
   /** The port on the node's private address. Present only while routers may use it. */

@@ -39,6 +39,7 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
   return {
     id: listed.Id.slice(0, 12),
     ...describeProcess(listed),
+    generation: listed.Labels[LABEL.generation],
     state: stoppingMs === undefined ? (isHealthy ? 'up' : 'starting') : 'stopping',
     port: isHealthy && (stoppingMs ?? 0) < FALLBACK_MS ? port : undefined,
     ...(failures > 0 && { health: failures < Number(listed.Labels[LABEL.checkRetries]) ? 'missed' : 'failing' }),

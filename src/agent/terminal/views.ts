@@ -41,13 +41,10 @@ const describeScale = (scale: App['scale']): string =>
     .map(([type, count]) => `${type}=${count}`)
     .join(' ') || 'not deployed';
 
-/** Only a change that has failed leaves processes of a version after the current one. */
-function warnOfRejected({ processes, releases: [release], busyWith }: App): string[] {
-  const rejected = processes.find(({ version, state }) => state === 'up' && version > (release?.version ?? 0));
-  if (rejected === undefined || busyWith !== undefined) return [];
-  return [
-    `The change to v${rejected.version} has failed, but processes of it still serve, until the cluster has replaced them.`,
-  ];
+function warnOfRejected({ rejectedVersion, releases: [release] }: App): string[] {
+  if (rejectedVersion === undefined) return [];
+  const change = rejectedVersion === release?.version ? 'A change' : `The change to v${rejectedVersion}`;
+  return [`${change} has failed, but processes of it still serve, until the cluster has replaced them.`];
 }
 
 /** `hide` is for the sentences that quote the app. */

@@ -121,6 +121,8 @@ export const App = v.object({
   differsFromFile: v.optional(v.array(v.string())),
   /** The kind of change that is under way, such as `deploy`. */
   busyWith: v.optional(v.string()),
+  /** The version of the processes that still serve although their change has failed. */
+  rejectedVersion: v.optional(v.number()),
   /** Absent at an agent without settings. */
   settings: v.optional(Settings),
   /** The newest of each kind that the current release has had lately, newest first. */

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { runningScale } from '../../../core/model/apps/modes';
+import type { Container } from '../../../protocol';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../../docker/api';
@@ -110,6 +111,14 @@ export function serviceTargets({
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
       choices: { settings, checkHost, checkConnects, checkWaits, database, furtherDatabases, redis },
     }));
+}
+
+/** Only a change that has failed leaves a process of a later version or a later restart than the record has. */
+export function isRejected({ releases: [release], restarts, change }: AppRecord, process: Container): boolean {
+  if (change !== undefined) return false;
+  const restart = Number(process.generation?.split('-').at(-1) ?? 0);
+  const current = new Map(Object.entries(restarts)).get(process.type) ?? 0;
+  return process.version === release?.version ? restart > current : process.version > (release?.version ?? 0);
 }
 
 /** Fails with a conflict if the service has changed since `service` was read. */

@@ -4,6 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { restart, scale, setConfig } from '../../../src/agent/apps/appStreams';
 import { rollBack } from '../../../src/agent/apps/rollBack';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { warnOfTrouble } from '../../../src/agent/database/server/appTroubles';
 import { transport } from '../../../src/agent/system/http';
@@ -33,6 +34,7 @@ async function withShop(t: TestContext, behaviour: Behaviour, counts: Record<str
     const line = JSON.stringify({ time: logTime(Date.now()), process: 'web.1', version: 1, text });
     return Object.assign(Readable.from([Buffer.from(`${line}\n`)]), { statusCode: 200, headers: {} }) as never;
   };
+  await cluster.run(() => createRecord('deis.cluster', { kind: 'cluster', secret: 'one' }));
   await cluster.start();
   await cluster.release('shop', { commands: { web: null, worker: 'work' } });
   await cluster.run(() => updateApp('shop', (app) => ({ ...app, scale: { web: 0, worker: 0 } })));
@@ -108,9 +110,9 @@ describe('An app whose pools leave no room for new processes', () => {
 
   for (const web of [1, 3])
     it(`gets its old process back if the new one still fails, with ${web} of them`, async (t) => {
-      const shop = await withShop(t, { needs: 1, pool: Math.ceil(SHARE / web) }, { web });
+      const shop = await withShop(t, { needs: 1, pool: (SHARE - 1) / web }, { web });
       const { swarm } = shop;
-      swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 ? 'Error: no license' : undefined });
+      swarm.behaviourOf = (version) => ({ ...GREEDY, laterError: version === 2 ? 'Error: no license' : undefined });
       await assert.rejects(shop.set(), /v1 remains the current release\.$/);
       assert.equal(swarm.serving('web').length, web);
       shop.startLeader();
@@ -119,11 +121,11 @@ describe('An app whose pools leave no room for new processes', () => {
       assert.deepEqual([wanted.length, swarm.serving('web').length, swarm.fewestServing], [web, web, web - 1]);
     });
 
-  it('says that an old process has not returned, if the others have taken its connections', async (t) => {
+  it('says that an old process has not returned, if it needs many connections and the others have taken them', async (t) => {
     const shop = await withShop(t, SMALL);
     await shop.leak('web', 0);
     await shop.leak('web', 1);
-    shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? 'Error: no license' : undefined });
+    shop.swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 ? '' : undefined });
     await assert.rejects(shop.set(), /But only 2 of 3 web processes run/);
   });
 
@@ -186,6 +188,47 @@ describe('A failed change whose processes have taken the connections', () => {
   });
 });
 
+describe('An app whose processes take every connection that becomes free', () => {
+  async function withLeaks(t: TestContext, counts: Record<string, number>) {
+    const shop = await withShop(t, SMALL, counts);
+    for (const [type, count] of Object.entries(counts))
+      for (let index = 0; index < count; index++) await shop.leak(type, index);
+    return shop;
+  }
+
+  for (const counts of [{ web: 1 }, { web: 2, worker: 1 }])
+    it(`is changed while all web processes serve, with ${JSON.stringify(counts)}`, async (t) => {
+      const { cluster, swarm, set } = await withLeaks(t, counts);
+      assert.deepEqual(await set(), { version: 2 });
+      await cluster.pass(20);
+      assert.deepEqual([swarm.fewestServing, swarm.hasSpareLogins], [counts.web, false]);
+    });
+
+  for (const change of ['set', 'restart'] as const)
+    it(`loses no process if the new ones fail after they have connected (${change})`, async (t) => {
+      const shop = await withLeaks(t, { web: 2 });
+      shop.swarm.behaviourOf = () => ({ ...SMALL, laterError: 'Error: The license key has expired' });
+      await assert.rejects(shop[change](), /exited with code 1\. v1 remains the current release\.$/);
+      await shop.cluster.pass(20);
+      assert.deepEqual([shop.swarm.fewestServing, shop.swarm.versions], [2, '1,1']);
+    });
+
+  it('keeps its web processes if only the new worker fails', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
+    await shop.leak('worker');
+    shop.swarm.behaviourOf = (_, type) => ({ ...SMALL, laterError: type === 'web' ? undefined : 'Error: no queue' });
+    await assert.rejects(shop.set(), /worker process exited/);
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
+  it('is still changed, with a pause, if a process needs more connections than the spare login has', async (t) => {
+    const shop = await withLeaks(t, { web: 2 });
+    shop.swarm.behaviourOf = () => GREEDY;
+    assert.deepEqual(await shop.set(), { version: 2 });
+    assert.match(shop.warnings(), /site pauses/);
+  });
+});
+
 describe('An app that has leaked its connections', () => {
   for (const [leaker, index] of [
     ['web', 0],
@@ -228,13 +271,13 @@ describe('An app that has leaked its connections', () => {
       await shop.leak('web');
       shop.swarm.behaviourOf = () => ({ ...SMALL, error });
       await assert.rejects(shop.restart(), /exited with code 1/);
-      assert.equal(shop.swarm.fewestServing, 2);
+      assert.equal(shop.swarm.fewestServing, 3);
     });
 
-  it('keeps its only process if its restart fails with another cause', async (t) => {
+  it('keeps its only process if its restart fails without a cause', async (t) => {
     const shop = await withShop(t, SMALL, { web: 1 });
     await shop.leak('web');
-    shop.swarm.behaviourOf = () => ({ ...SMALL, error: 'Error: The license key has expired' });
+    shop.swarm.behaviourOf = () => ({ ...SMALL, error: '' });
     await assert.rejects(shop.restart(), /scale all its process types to 0 and back/);
     assert.equal(shop.swarm.fewestServing, 1);
   });

@@ -5,37 +5,23 @@
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import { lacksConnection, lacksOwnConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isAboutData } from '../../../core/model/apps/checks';
-import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
 import type { AppRecord } from '../../cluster/appRecord';
-import { readReported } from '../../cluster/peers';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
-import { every, MINUTE, SECOND } from '../../system/timing';
+import { every } from '../../system/timing';
 import type { Agent } from '../agent';
 import { serviceTargets } from '../containers/services';
 import type { ChangeKind } from '../releases/changeKind';
 import { withRestart } from '../releases/releases';
 import { OneByOne } from './oneByOne';
 import { rollOut, rollOutInTurn, type RollOut } from './rollOut';
-import { findShortage, hasTakenAll, RECOUNT_MS } from './shortage';
+import { findShortage, hasTakenAll, RECOUNT_MS, waitForStopped } from './shortage';
+import { rollOutWithSpareLogin } from './withSpareLogin';
 
 const isUnhealthy = (error: unknown): error is AgentError => error instanceof AgentError && error.code === 'unhealthy';
 const namesNoCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean => diagnosis === undefined;
+const hasOtherCause = (error: AgentError): boolean => !lacksConnection(error.lines ?? []) && !namesNoCause(error);
 const countOf = ({ scale }: AppRecord, type: string): number => scale[type] ?? 0;
-
-/** Processes that were scaled down a moment ago may still hold the connections. */
-async function waitForStopped(agent: Agent, stream: Stream, old: AppRecord): Promise<void> {
-  const isShort = () => findShortage(agent, old.name) !== undefined;
-  const isLeft = () =>
-    readReported(agent.peers).containers.some(
-      ({ app, type, state }) => app === old.name && (state === 'stopping' || countOf(old, type) === 0),
-    );
-  if (!isShort() || !isLeft()) return;
-  stream.send({ event: 'step', step: 'start', text: 'Waiting for the old processes to close their connections' });
-  for await (const waited of every(250, stream.signal))
-    if (!isShort() || !isLeft() || waited > STOP_SECONDS.max * SECOND + MINUTE) break;
-  for await (const waited of every(250, stream.signal)) if (!isShort() || waited > RECOUNT_MS) break;
-}
 
 /** A process that exits frees its connections before the primary has counted them, so PostgreSQL's refusal in its output counts too. */
 async function hasFailedAtLimit(agent: Agent, stream: Stream, old: AppRecord, error: AgentError): Promise<boolean> {
@@ -95,19 +81,36 @@ export async function rollOutWithConnections(
   // These two are the cures for a leak, which may be in a process of any type.
   const added = what === 'restart' || opensSite ? kept : [];
   const hadTakenAll = hasTakenAll(agent, old.name);
+  let failure: AgentError;
   try {
     return await rollOutInTurn(agent, stream, wanted);
   } catch (error) {
     const mayMakeRoom = old.database?.url !== undefined && (isAnyReplaced || added.length > 0);
     if (!mayMakeRoom || !isUnhealthy(error)) throw error;
     if (!hadTakenAll && !(await hasFailedAtLimit(agent, stream, old, error))) throw error;
-    // A restart has no other release to return to, so another cause would keep the only process of a type down.
-    const hasOtherCause = !lacksConnection(error.lines ?? []) && !namesNoCause(error);
-    if (what === 'restart' && hasOtherCause && serviceTargets(old).some(({ count }) => count === 1))
-      throw error.withMessage(
-        `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
-      );
+    failure = error;
   }
+  const again = { ...wanted, app: withRestart(app, added) };
+  const giveUp = (error: AgentError): AgentError =>
+    error.withMessage(
+      `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
+    );
+  // The spare login would also replace the types that must stay.
+  if (hadTakenAll && added.length === kept.length) {
+    onMakeRoom();
+    try {
+      const running = await rollOutWithSpareLogin(agent, stream, again);
+      if (running !== undefined) return running;
+    } catch (error) {
+      if (!isUnhealthy(error)) throw error;
+      // A process that has failed although it could connect is no reason to stop one that serves.
+      if (hasOtherCause(error)) throw error;
+      if (what === 'restart' && !lacksConnection(error.lines ?? [])) throw giveUp(error);
+    }
+  }
+  // A restart has no other release to return to, so another cause would keep the only process of a type down.
+  if (what === 'restart' && hasOtherCause(failure) && serviceTargets(old).some(({ count }) => count === 1))
+    throw giveUp(failure);
   onMakeRoom();
-  return await replaceOneByOne(agent, stream, { ...wanted, app: withRestart(app, added) });
+  return await replaceOneByOne(agent, stream, again);
 }

@@ -6,6 +6,7 @@ import { AGENT_PATH, UNITS } from '../../../../src/protocol';
 import { visit } from '../../apps/apps';
 import { deployWritten, fixturePath } from '../../deploy/written';
 import { createRepository } from '../../git/userGit';
+import { answersDuring } from '../../rig/answersDuring';
 import { sqlAsApp, waitForDatabase } from '../../rig/database';
 import { eventually } from '../../rig/eventually';
 import { nodesOf } from '../../rig/nodes';
@@ -15,7 +16,7 @@ import { context } from '../../rig/window';
 import { aliasAt } from '../../terminal/shell';
 import { openEmptiedCluster } from '../cluster';
 
-/** It asks the database before it listens. After a request for /leak, it takes every connection that becomes free. */
+/** It asks the database before it listens, and ends if that has the table `expired`. After a request for /leak, it takes every connection that becomes free. */
 const SERVER = `import { createServer } from 'node:http';
 import pg from 'pg';
 async function connect() {
@@ -23,12 +24,14 @@ async function connect() {
   await client.connect();
   return client;
 }
-await (await connect()).end();
+const first = await connect();
+if ((await first.query("SELECT to_regclass('expired') AS a")).rows[0].a) throw new Error('The license has expired');
+await first.end();
 const server = createServer(async ({ url }, reply) => {
   try {
     if (url === '/leak') setInterval(() => connect().catch(() => {}), 200);
     else if (url === '/begin') await (await connect()).query('BEGIN');
-    else await (await connect()).end();
+    else if (url !== '/about') await (await connect()).end();
     reply.end('OK');
   } catch (error) {
     console.log(error.message);
@@ -67,15 +70,33 @@ it('An app holds on to its database', { timeout: 15 * MINUTE }, async (story) =>
   }
 
   await runSteps(story, {
+    failed: {
+      title: 'It leaks its connections, and keeps its processes in a restart that fails for another cause',
+      async run(t) {
+        await sqlAsApp(cluster, 'leaky', 'CREATE TABLE expired ()');
+        t.after(() => sqlAsApp(cluster, 'leaky', 'DROP TABLE expired'));
+        await leak();
+        const answers = await answersDuring(`${origin}/about`, async () => {
+          const { stdout, stderr, code } = await aliasAt(node.address)('ps:restart', '-a', 'leaky');
+          t.diagnostic(stderr + stdout);
+          assert.equal(code, 1);
+          assert.match(stderr + stdout, /The license has expired/);
+        });
+        assert.deepEqual([...answers.keys()], ['200 OK']);
+        assert.equal((await deis('info')).match(/web\.\d +v\d+ +up/g)?.length, 3);
+      },
+    },
     restart: {
-      title: 'It leaks its connections, and is restarted',
+      title: 'It leaks its connections, and is restarted while it serves',
       async run(t) {
         await leak();
         assert.equal(await visit(`${origin}/orders`), '500 Sorry');
         const start = performance.now();
-        t.diagnostic(`${await deis('ps:restart')}That took ${Math.round(performance.now() - start)} ms.`);
+        const answers = await answersDuring(`${origin}/about`, async () => t.diagnostic(await deis('ps:restart')));
+        t.diagnostic(`That took ${Math.round(performance.now() - start)} ms: ${JSON.stringify([...answers])}`);
+        assert.deepEqual([...answers.keys()], ['200 OK']);
         assert.equal(await visit(`${origin}/orders`), '200 OK');
-        assert.doesNotMatch(await deis('info'), /uses \d+ of its/);
+        assert.doesNotMatch(await deis('info'), /uses \d+ of its|still serve/);
       },
     },
     scale: {

@@ -1,4 +1,5 @@
 /** Swarm's rolling updates, with processes that take time to start and to stop, and hold database connections meanwhile. */
+import { SPARE_CONNECTIONS, SPARE_PREFIX } from '../../../../src/agent/apps/values/spareLogin';
 import { LABEL } from '../../../../src/agent/docker/containers';
 import { repeat } from '../../../../src/agent/system/timing';
 import type { FakeCluster } from './fakeCluster';
@@ -18,6 +19,8 @@ export interface Behaviour {
   readonly pool: number;
   /** It fails with this line, whatever it gets. */
   readonly error?: string | undefined;
+  /** It fails with this line once it has its connections. */
+  readonly laterError?: string | undefined;
   /** What it prints when it is refused. */
   readonly refusal?: string;
 }
@@ -42,6 +45,7 @@ type Service = FakeCluster['swarm']['services']['rows'][number];
 const labelOf = ({ Spec }: Task, label: string): string => Spec.ContainerSpec.Labels[label] ?? '';
 const isAlive = ({ Status }: Task): boolean => ['starting', 'running'].includes(Status.State);
 const isWanted = ({ DesiredState }: Task): boolean => DesiredState === 'running';
+const hasSpareLogin = ({ Spec }: Task): boolean => JSON.stringify(Spec).includes(`//${SPARE_PREFIX}`);
 const isCurrent = (task: Task, { Spec }: Service): boolean =>
   JSON.stringify(task.Spec) === JSON.stringify(Spec.TaskTemplate);
 
@@ -60,13 +64,19 @@ export class FakeUpdater {
       return send();
     });
     Object.defineProperty(nodes[0], 'report', { get: () => this.#report() });
+    // psql prints how many connections of a login are free.
+    Object.defineProperty(nodes[0], 'program', { get: () => ({ output: `${SHARE - this.held}`, code: 0 }) });
     for (const node of nodes)
       node.progress = () => ({ tags: [], routed: { hosts: [], ids: this.serving('web').map(({ ID }) => ID) } });
     cluster.on(nodes[2], () => repeat('swarm', 1_000, async () => this.#step()));
   }
 
   get held(): number {
-    return this.processes.filter(isAlive).reduce((sum, { held }) => sum + held, 0);
+    return this.#heldWith(false);
+  }
+
+  get hasSpareLogins(): boolean {
+    return this.processes.filter(isAlive).some(hasSpareLogin);
   }
 
   serving(type: string): Process[] {
@@ -81,6 +91,11 @@ export class FakeUpdater {
       .filter(isAlive)
       .map((each) => labelOf(each, LABEL.version))
       .join();
+  }
+
+  #heldWith(isSpare: boolean): number {
+    const own = this.processes.filter((each) => isAlive(each) && hasSpareLogin(each) === isSpare);
+    return own.reduce((sum, { held }) => sum + held, 0);
   }
 
   #report() {
@@ -165,16 +180,17 @@ export class FakeUpdater {
     if (process.after !== undefined && isAlive(process.after)) process.startsAt = Date.now() + 1;
     if (Status.State === 'ready' && Date.now() >= process.startsAt) Status.State = 'starting';
     if (!isAlive(process) || Date.now() - process.startsAt < START_MS / 2) return;
-    const { needs, pool, error, refusal = REFUSAL } = (process.behaviour ??= this.behaviourOf(version, type));
-    const free = SHARE - this.held;
-    if (error === undefined && process.held + free >= needs) {
+    const { needs, pool, laterError, refusal = REFUSAL, ...rest } = (process.behaviour ??= this.behaviourOf(version, type));
+    const free = hasSpareLogin(process) ? SPARE_CONNECTIONS - this.#heldWith(true) : SHARE - this.held;
+    const error = rest.error ?? (process.held + free < needs ? refusal : laterError);
+    if (error === undefined) {
       process.held = Math.min(pool, process.held + free);
       if (isWanted(process) && Date.now() - process.startsAt >= START_MS) Status.State = 'running';
       return;
     }
     const service = services.find(({ ID }) => ID === process.ServiceID);
     if (isWanted(process) && service !== undefined) this.#add(service, process.Slot ?? 0, Date.now() + RESTART_MS);
-    Object.assign(process, { DesiredState: 'shutdown', endsAt: Date.now(), output: error ?? refusal });
+    Object.assign(process, { DesiredState: 'shutdown', endsAt: Date.now(), output: error });
     process.Status = { State: 'failed', ContainerStatus: { ContainerID: process.ID, ExitCode: 1 } };
     this.#incidents.push({
       id: process.ID,

@@ -2,7 +2,7 @@
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';
-import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/release/deployNotes';
+import { isGoodAnswer, STEADY_ERROR_MS, VISIT_SECONDS } from '../../core/deploy/release/deployNotes';
 import { FORWARDED_BY_FRONT } from '../../core/model/apps/https';
 import { hasLocalHttps, internalHost, LOCAL_DOMAIN, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
@@ -14,9 +14,8 @@ import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
 import { judgeRedirect } from './redirects';
 import { PROBE_AGENT } from '../../core/model/apps/traffic';
-import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
+import { reportIfUnexpected } from '../system/unexpected';
 
-const VISIT_MS = 20 * SECOND;
 const MAX_REDIRECTS = 5;
 const REFUSAL_LENGTH = 2_000;
 
@@ -75,11 +74,14 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
   if (hasLocalHttps(domain) && !isPrivate) secure.push(localHost(app));
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
-  const signal = AbortSignal.timeout(VISIT_MS);
+  const signal = AbortSignal.timeout(VISIT_SECONDS * SECOND);
+  let hasAnswered = false;
 
   async function follow(url: URL, redirects: number): Promise<Visit> {
     const reply = await ask(routers, url, token, signal);
     const { statusCode = 0, headers } = reply;
+    // The redirect to HTTPS is the router's own.
+    hasAnswered ||= headers['x-redirect-by'] !== 'deis';
     if (isRefusal(statusCode)) return { status: statusCode, refusal: await readStart(reply) };
     reply.destroy();
     const isRedirect = statusCode >= 300 && statusCode < 400 && redirects < MAX_REDIRECTS;
@@ -90,7 +92,12 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
     return { ...judgeRedirect(routing, url, next), ...last };
   }
 
-  const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(fallBackTo({}));
+  const visit = (host: string): Promise<Visit> =>
+    follow(new URL(`http://${host}`), 0).catch((error: unknown) => {
+      reportIfUnexpected(error);
+      // A router answers by itself if no process accepts its connection.
+      return signal.aborted && !hasAnswered ? { isSilent: true } : {};
+    });
   let refusal: string | undefined;
   // Frameworks answer with 400 or 403 at a name that their settings do not list, which says nothing about the other names.
   for (const host of hosts) {

@@ -1,7 +1,7 @@
 /** What a push says when the app's output shows why it does not work. */
 import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
-import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
+import { describeFirstPage, isGoodAnswer, warnOfSilence } from '../../core/deploy/release/deployNotes';
 import { hasLocalHttps, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
@@ -41,7 +41,7 @@ export async function adviseOnRelease(
   const lines = log.flatMap((line) => (line.version === version ? line.text : []));
   const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };
   const found = diagnose([...lines, refusal ?? ''], { app: facts });
-  if (found === undefined) return [];
+  if (found === undefined) return warnOfSilence(visit);
   const release = state.apps.find(({ name }) => name === app.name)?.releases.find((each) => each.version === version);
   // Without the values, the quote can't be shown.
   const data = release && (await readRelease(release).catch(reportIfUnexpected));

@@ -16,7 +16,7 @@ import { readDomain } from '../../ssh/readDomain';
 import { untilDestroyed } from '../../steps/runningOperations';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import { fromContext } from '../source/buildContext';
-import { describeFirstPage, isGoodAnswer } from './deployNotes';
+import { describeFirstPage, isGoodAnswer, warnOfSilence } from './deployNotes';
 import type { Advice } from '../diagnosis/rule';
 import { withoutUnknownCause } from '../diagnosis/diagnose';
 import { withMemberContext } from '../guess/facts/memberContext';
@@ -193,6 +193,8 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
   const isAnswering = isGoodAnswer(status);
   // The app may have changed during the wait.
   if (!isAnswering) run.replies?.clear();
+  const warnings = [...(released.warnings ?? []), ...warnOfSilence(visit)];
+  const warned = { ...released, ...(warnings.length > 0 && { warnings }) };
   const mayShowCause = isServed && (!isAnswering || refusal !== undefined);
   return {
     app,
@@ -203,7 +205,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
     ...(firstPage !== undefined && { firstPage }),
-    ...released,
-    ...(mayShowCause && (await adviseOnAnswer(facts, released, { status, refusal }))),
+    ...warned,
+    ...(mayShowCause && (await adviseOnAnswer(facts, warned, { status, refusal }))),
   };
 }

@@ -5,6 +5,9 @@ import type { Rotation, Visit } from '../../ports/apps';
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;
 
+/** How long a node waits for an app's first page. */
+export const VISIT_SECONDS = 20;
+
 export const NO_CERTIFICATE =
   "The app has no certificate yet. The cluster orders one by itself, and the app's row says why if it does not come.";
 
@@ -14,6 +17,14 @@ export const isGoodAnswer = (status: number | undefined): boolean => status !== 
 /** Follows the app's name in a sentence. */
 export const describeBadAnswer = (status: number | undefined): string =>
   status === undefined ? 'does not answer yet' : `answers with error ${status}`;
+
+/** A slow app looks the same as one of another protocol, so this names both. */
+export const warnOfSilence = ({ isSilent }: Visit): string[] =>
+  isSilent === true
+    ? [
+        `The web process accepts connections at its port, but has sent no answer to a request within ${VISIT_SECONDS} s. Either the app hangs or is still starting, or that port does not speak HTTP/1.1, which is all that routers speak.`,
+      ]
+    : [];
 
 /**
  * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.

@@ -68,8 +68,8 @@ export const AppRecord = v.looseObject({
   /** The same for the databases `APP.NAME`. */
   furtherDatabases: v.optional(v.array(v.looseObject({ name: v.string(), url: v.optional(v.string()) }))),
   folder: v.optional(FolderRecord),
-  /** Present until a new shared folder has got the image's files. `place` is the address in its bucket, or empty. */
-  newFolder: v.optional(v.looseObject({ place: v.string(), hasBegun: v.boolean() })),
+  /** Present until a change that has given a new shared folder the image's files succeeds. `place` is the address in its bucket, or empty. */
+  newFolder: v.optional(v.looseObject({ place: v.string(), hasBegun: v.boolean(), hasEnded: v.optional(v.boolean()) })),
   /** Present if the Redis of the app's name belongs to this app. Without `url`, Add Redis has not finished. */
   redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** These three may change while another node has the lock. `builtOn` is the address of the node that has the build cache. */

@@ -10,6 +10,8 @@ export interface FolderRequest {
     { readonly kind: 'volume' | 'backups' | 'same' } | { readonly kind: 'bucket'; readonly bucket: FolderBucket };
   /** The app may get files that are there already. */
   readonly inherit: boolean;
+  /** The id of the image that a deploy is about to release. A new folder gets its files. */
+  readonly prepared?: string | undefined;
 }
 
 /** `existing`: nothing was changed, because this place has files already, or another cluster has added it. */

@@ -3,6 +3,8 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../src/agent/apps/changes/change';
+import { withRestart } from '../../../src/agent/apps/releases/releases';
+import { storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { createAppRecord, readApp, updateApp, type AppRecord } from '../../../src/agent/cluster/appRecord';
 import { readState } from '../../../src/agent/cluster/state';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
@@ -14,7 +16,7 @@ import { describeFolder } from '../../../src/agent/folders/status';
 import { repeat, SECOND, sleep } from '../../../src/agent/system/timing';
 import { VERSION } from '../../../src/protocol';
 import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
-import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 import { refuse } from './fakes/fakeDocker';
 import { LOCAL_VOLUME } from '../../../src/core/model/data/folders';
 
@@ -56,8 +58,8 @@ describe('Adding a folder in a bucket', () => {
     await cluster.start();
     await cluster.pass(5);
     const storage = { kind: 'bucket', bucket: bucket.key } as const;
-    const add = (inherit = false) =>
-      cluster.run((agent) => addFolder(agent, UNREAD_STREAM, { app, path: '/data', storage, inherit }));
+    const add = (inherit = false, prepared?: string) =>
+      cluster.run((agent) => addFolder(agent, UNREAD_STREAM, { app, path: '/data', storage, inherit, prepared }));
     return { ...shop, add, hasFolder: async () => (await cluster.run(() => readApp(app))).folder !== undefined };
   }
 
@@ -112,20 +114,21 @@ describe('Adding a folder in a bucket', () => {
       node.program = { output: `dir /app\n${seen}\n`, code: 0 };
       const scripts: string[] = [];
       cluster.intercept(/^POST \/containers\/create/, (send) => {
-        const created = send() as { Entrypoint: string[] };
-        scripts.push(created.Entrypoint.join(' '));
+        const created = send() as { Entrypoint: string[]; Image: string };
+        scripts.push(`${created.Entrypoint.join(' ')} in ${created.Image}`);
         return created;
       });
       const release = () => cluster.release(app, { commands: { worker: 'work' } });
       const deployAgain = () =>
         cluster.run((agent) =>
-          changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({ app: old, data })),
+          changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({ app: withRestart(old, ['worker']), data })),
         );
       return {
         ...shop,
         node,
         release,
         deployAgain,
+        scripts,
         copies: () => scripts.filter((each) => each.includes(' dd ')).length,
       };
     }
@@ -163,6 +166,29 @@ describe('Adding a folder in a bucket', () => {
       assert.equal(copies(), 1);
     });
 
+    for (const seen of ['file logo.png', 'subfolder '])
+      it(`adds none to a used folder after a deploy that has copied "${seen}" and failed`, async (test) => {
+        const { add, cluster, node, release, deployAgain, copies } = await withImage(test, seen);
+        await add();
+        await release();
+        cluster.swarm.onTask = (task) => (task.Status.State = 'failed');
+        await assert.rejects(deployAgain(), { code: 'unhealthy' });
+        cluster.swarm.onTask = () => undefined;
+        node.program.output += 'used \nfile new.png\n';
+        await deployAgain();
+        assert.equal(copies(), 1);
+      });
+
+    it('takes those of the new image if a deploy adds the folder', async (test) => {
+      const { add, edit, cluster, release, scripts } = await withImage(test, 'file logo.png');
+      await release();
+      const prepared = { id: 'b'.repeat(24), tag: 'new', at: 0 };
+      await cluster.run(() => storeRelease(app, prepared.id, { config: {}, build: { ...BUILD, tag: 'new' } }));
+      await edit({ prepared });
+      await add(false, prepared.id);
+      assert.match(scripts.find((each) => each.includes(' dd ')) ?? '', /:new$/);
+    });
+
     it('copies nothing in a restore', async (test) => {
       const { add, edit, release, deployAgain, copies } = await withImage(test, 'file logo.png');
       await edit({ restore: { cluster: 'old', stage: 'data' } });
@@ -174,13 +200,14 @@ describe('Adding a folder in a bucket', () => {
     });
 
     it('does not take its own copy for the files of others when a failed change is repeated', async (test) => {
-      const { add, bucket, cluster, release, hasFolder } = await withImage(test, 'file logo.png');
+      const { add, bucket, cluster, node, release, hasFolder, copies } = await withImage(test, 'file logo.png');
       await release();
       cluster.swarm.onTask = (task) => (task.Status.State = 'failed');
       await assert.rejects(add(), { code: 'unhealthy' });
       bucket.put([`${PREFIX}logo.png`]);
+      node.program.output += 'used \n';
       cluster.swarm.onTask = () => undefined;
-      assert.deepEqual([(await add()).existing, await hasFolder()], [undefined, true]);
+      assert.deepEqual([(await add()).existing, await hasFolder(), copies()], [undefined, true, 1]);
     });
 
     for (const seen of ['file db.sqlite3', 'sqlite data'])

@@ -53,6 +53,8 @@ export interface Wanted {
   readonly skipsReleaseCommand?: boolean | undefined;
   /** The user has just applied the schema in a terminal. */
   readonly hasPushedSchema?: boolean | undefined;
+  /** The release whose image has the files for a new shared folder. The default is `data`. */
+  readonly folderSource?: ReleaseData | undefined;
   /** Only a deploy has them. */
   readonly tables?: Tables | undefined;
 }
@@ -182,7 +184,7 @@ async function carryOut(
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
   // The release command may need those files too.
-  const newFolder = await fillNewFolder(stream, what, app, data, edit);
+  const newFolder = await fillNewFolder(stream, what, app, wanted.folderSource ?? data, edit);
   if (isRelease) {
     for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
     const watch: ReleaseWatch = {

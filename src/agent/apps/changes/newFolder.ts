@@ -17,7 +17,8 @@ export async function fillNewFolder(
 ): Promise<AppRecord['newFolder']> {
   if (folder === undefined || newFolder === undefined) return undefined;
   if (data.build === undefined || (what !== 'deploy' && what !== 'shared folder')) return newFolder;
-  const onBegin = () => edit((app) => ({ ...app, newFolder: { ...newFolder, hasBegun: true } }));
-  const hasFiles = await fillFolder(stream, folder, data, { hasBegun: newFolder.hasBegun, onBegin });
-  return hasFiles || what === 'deploy' ? undefined : { ...newFolder, hasBegun: false };
+  const { place, hasBegun, hasEnded = false } = newFolder;
+  const note = (isDone: boolean) => edit((app) => ({ ...app, newFolder: { place, hasBegun: true, hasEnded: isDone } }));
+  const hasFiles = await fillFolder(stream, folder, data, { isUnfinished: hasBegun && !hasEnded, note });
+  return hasFiles || what === 'deploy' ? undefined : { place, hasBegun: false };
 }

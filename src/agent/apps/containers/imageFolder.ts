@@ -82,9 +82,10 @@ export function refusePath(path: string, { workDir, values, files }: Inspected):
 }
 
 interface Filling {
-  /** An earlier change has begun to copy, so the folder's files are no reason to stop. */
-  readonly hasBegun: boolean;
-  readonly onBegin: () => Promise<unknown>;
+  /** An earlier change has copied only a part, so the folder's files are no reason to stop. */
+  readonly isUnfinished: boolean;
+  /** It hears when the copy begins and when it is done, because the change may fail after either. */
+  readonly note: (isDone: boolean) => Promise<unknown>;
 }
 
 /** Copies the image's files, unless the folder has some. Resolves with false if it is still without any. */
@@ -92,15 +93,15 @@ export async function fillFolder(
   stream: Stream,
   folder: FolderRecord,
   release: ReleaseData,
-  { hasBegun, onBegin }: Filling,
+  { isUnfinished, note }: Filling,
 ): Promise<boolean> {
   const data = { ...release, folder: { ...folder, path: BESIDE } };
   const found = await inspectImageAt(data, folder.path, stream.signal);
-  if (found.isFolderUsed && !hasBegun) return true;
+  if (found.isFolderUsed && !isUnfinished) return true;
   refusePath(folder.path, found);
   const { count } = found.files;
   if (count === 0 && !found.hasSubfolder) return found.isFolderUsed;
-  await onBegin();
+  await note(false);
   let copied = 0;
   let shownAt = -Infinity;
   let said = '';
@@ -116,5 +117,6 @@ export async function fillFolder(
       'failed',
       `The files that the image has in ${folder.path} could not be copied to the shared folder: "${said}". Try again, which copies the rest.`,
     );
+  await note(true);
   return count > 0 || found.isFolderUsed;
 }

@@ -117,6 +117,31 @@ it('Apps are changed while they serve', { concurrency: true, timeout: 15 * MINUT
         await eventually(async () => assert.deepEqual(await failing(), ['POST /signup.php']), 60_000, 2_000);
       },
     },
+    uploads: {
+      title: 'A folder that a deploy adds to a running app gets the files of the new image',
+      async run() {
+        const Dockerfile = 'FROM busybox\nCOPY . /www\nEXPOSE 8080\nCMD exec httpd -f -p 8080 -h /www\n';
+        const deployWith = (name: string, keys: object) => {
+          const file = JSON.stringify({ apps: { album: { processes: { web: { count: 1 } }, ...keys } } });
+          const { folder } = folderOf({ Dockerfile, 'deis.jsonc': file, 'index.html': '', [`media/${name}`]: name });
+          return runPlan(cluster, 'album', folder, (_, work) => work({ ...context, write: () => undefined }), {
+            confirmFile: async () => ({ choice: 'accepted', values: new Map() }),
+          });
+        };
+        await deployWith('old', {});
+        await deployWith('new', { uploads: '/www/media' });
+        assert.equal(await runInApp(cluster, 'album', 'ls /www/media'), 'new');
+      },
+    },
+    silent: {
+      title: 'A port that accepts connections and stays silent is named',
+      async run() {
+        const Dockerfile = 'FROM node:20\nCOPY silent.js /\nEXPOSE 8080\nCMD ["node", "/silent.js"]\n';
+        const server = "require('net').createServer((socket) => socket.on('error', () => {}).resume()).listen(8080);";
+        const { warnings = [] } = await deploy(cluster, 'silent', folderOf({ Dockerfile, 'silent.js': server }));
+        assert.match(warnings.join(), /accepts connections at its port, but has sent no answer/);
+      },
+    },
     protocol: {
       title: 'A port that speaks only HTTP/2 is named',
       async run() {

@@ -1,6 +1,7 @@
 /** Adds the stores of a deploy, when its builds have passed. Each step skips what exists, so it can run again after a failure. */
 import { addWanted } from '../../../database/addWanted';
 import type { MayErase } from '../../../model/cluster/diskLoss';
+import type { Built } from '../../../ports/apps';
 import type { NewStore } from '../../file/proposal';
 import type { Rollout } from '../../release/rollout';
 import type { AppInCluster } from './caller';
@@ -17,6 +18,7 @@ export async function addStores(
   flow: Flow,
   { request, stores = [] }: Deployment,
   { mayErase, report }: Rollout,
+  images: readonly Built[],
 ): Promise<void> {
   if (request.isWholeFolder) report('Preparing the release');
   const { cluster } = request;
@@ -24,7 +26,7 @@ export async function addStores(
     const owner = { cluster, app: store.app, mayErase };
     if (store.kind === 'database') await addDatabases(flow, owner, store);
     if (store.kind === 'redis') await addRedis(flow, owner);
-    if (store.kind === 'folder') await addFolder(flow, owner, store.path);
+    if (store.kind === 'folder') await addFolder(flow, owner, store.path, images);
   }
 }
 
@@ -64,12 +66,13 @@ async function addRedis({ display, questions, redis }: Flow, owner: Owner): Prom
   );
 }
 
-async function addFolder({ display, questions, apps }: Flow, owner: Owner, path: string): Promise<void> {
+async function addFolder({ display, questions, apps }: Flow, owner: Owner, path: string, images: readonly Built[]): Promise<void> {
   const { cluster, app, mayErase } = owner;
   const request = { app, path, storage: await questions.chooseStorage(owner) };
+  const prepared = images.find((image) => image.app === app)?.id;
   const add = (inherit: boolean) =>
     display.step(`Adding a shared folder to ${app}`, (context) =>
-      apps.folders.add(cluster.id, { ...request, inherit }, { ...context, mayErase }),
+      apps.folders.add(cluster.id, { ...request, inherit, prepared }, { ...context, mayErase }),
     );
   let added = await add(false);
   if (added.existing !== undefined) {

@@ -12,6 +12,7 @@ import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
 import { findStoreRefusal, programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
+import { withSqlSteps } from './flow/shared/sqlFiles';
 import { describeDraftForProgram } from './flow/draft/forProgram';
 import { readingOnce } from './flow/readOnce';
 import { readDrafts, readDraftWarnings } from './flow/draft/readDrafts';
@@ -25,7 +26,7 @@ import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/draft/draftOfRunning';
 import { describeCodeOnly } from './flow/code/codeOnly';
-import { compareFile } from './flow/file/proposeFile';
+import { appsWithSql, compareFile } from './flow/file/proposeFile';
 import { readWarnings } from './flow/file/readWarnings';
 import { findFile, hasAppFile } from './flow/file/findFile';
 import { writeNewFile } from './source/writeNewFile';
@@ -77,15 +78,14 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       const flow = flowOf(caller);
       const declared = await findFile(flow, request, request.app);
       const compared = declared && (await compareFile(flow, request, declared));
-      return (
-        compared &&
-        describeFileForProgram(
-          compared.proposal,
-          compared.apps.map((each) => each.declared.name),
-          await readWarnings(tools.folders, compared),
-          await findStoreRefusal(flow, request.cluster, compared.proposal.stores),
-        )
+      if (compared === undefined) return undefined;
+      const plan = describeFileForProgram(
+        compared.proposal,
+        compared.apps.map((each) => each.declared.name),
+        await readWarnings(tools.folders, compared),
+        await findStoreRefusal(flow, request.cluster, compared.proposal.stores),
       );
+      return await withSqlSteps(flow, request.cluster, appsWithSql(compared), plan);
     },
     /** What a running app without that file would get. Undefined: it has no release. It changes nothing. */
     readCodeOnly: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>

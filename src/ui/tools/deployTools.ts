@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
+import type { SqlOrder } from '../../core/model/deploys/tables';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../localFiles';
@@ -34,6 +35,9 @@ const SQL_LINES = {
   apply: 'New numbered SQL files run in the database first. They can change or drop data, and no rollback undoes that.',
   skip: 'New SQL files do not run, so code that needs them will fail.',
 } as const;
+
+const NEEDS_SQL =
+  'The database lacks new SQL files. Call deisDeploy with "sql": "apply" to run them first, or with "sql": "skip" to release without them.';
 
 /** A model must not upload any other folder of this computer, not even through a link. */
 async function findFolder({ args }: ToolCall): Promise<string> {
@@ -78,13 +82,14 @@ function shortened(lines: readonly string[]): string[] {
 }
 
 /** `mayAsk`: the user can enter the values that a deis.jsonc asks for. */
-function findObstacle(made: Plan, mayAsk: boolean): string | undefined {
+function findObstacle(made: Plan, mayAsk: boolean, sql?: SqlOrder): string | undefined {
   const { isReleased, refusals, missing } = made;
   if ('file' in made && refusals.length > 0)
     return 'Only the user can agree to what the plan refuses, in Deploy This Folder.';
   if (!isReleased && refusals.length > 0)
     return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
-  if (missing.length === 0 || ('file' in made && mayAsk)) return undefined;
+  if (missing.length === 0 || ('file' in made && mayAsk))
+    return made.needsSql === true && sql === undefined ? NEEDS_SQL : undefined;
   const secret = mayAsk ? `write { "ask": true } into ${APP_FILE}` : 'ask the user to run Deploy This Folder';
   return `It needs ${joinNames(missing)} first. For a secret, ${secret}, and never use the chat. Set any other value with deisSetValues.`;
 }
@@ -134,7 +139,7 @@ export const deploy: Tool = async (call) => {
   // The values that the user types are added.
   const hidden = [...(own ?? [])];
   const made = (await call.command('deis.planDeploy', where).catch(refusePlan(own))) as Plan;
-  const obstacle = findObstacle(made, call.mayAsk);
+  const obstacle = findObstacle(made, call.mayAsk, sql);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deisPlan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
   const losses = await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made));

@@ -121,7 +121,10 @@ describe('Adding a folder in a bucket', () => {
       const release = () => cluster.release(app, { commands: { worker: 'work' } });
       const deployAgain = () =>
         cluster.run((agent) =>
-          changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({ app: withRestart(old, ['worker']), data })),
+          changeApp(agent, UNREAD_STREAM, { app, what: 'deploy' }, ({ old, data }) => ({
+            app: withRestart(old, ['worker']),
+            data,
+          })),
         );
       return {
         ...shop,

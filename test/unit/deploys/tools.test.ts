@@ -3,9 +3,10 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { AgentError } from '../../../src/agent/errors';
-import { draftIn, openEditor } from './codingAgent';
+import { draftIn, openEditor, openEditorOn } from './codingAgent';
 import { answering, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN } from './memoryCluster';
+import { deployWithSql, PHONE, USERS, WAYS } from './sqlSite';
 
 const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
 const NODE_APP = {
@@ -30,6 +31,19 @@ it('The tools for coding agents deploy, configure, roll back and scale an app', 
   assert.deepEqual(cluster.record('shop').scale, { web: 1 });
 });
 
+it('A deploy that adds a shared folder names the image whose files it gets', async (t) => {
+  const { cluster, computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({}) });
+  await useTool('deis_deploy');
+  const isNewImage: boolean[] = [];
+  t.mock.method(computer.core.apps.folders, 'add', async (_: string, { prepared = '' }) => {
+    isNewImage.push(prepared === cluster.record('shop').prepared?.id);
+    return { warnings: [] };
+  });
+  computer.write({ code: 'new', ...fileWith({ uploads: '/data' }) });
+  await useTool('deis_deploy');
+  assert.deepEqual(isNewImage, [true]);
+});
+
 it('A log keeps the plain values of deis.jsonc, and hides the others', async (t) => {
   const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env: { SHOP: 'bakery' } }) });
   await useTool('deis_deploy');
@@ -39,6 +53,20 @@ it('A log keeps the plain values of deis.jsonc, and hides the others', async (t)
 });
 
 describe('deis_plan', () => {
+  for (const [writesAppFile, way] of WAYS)
+    it(`says that new SQL files need an order, and deis_deploy builds nothing without one, ${way}`, async (t) => {
+      const { cluster, computer, applied } = await deployWithSql(t, USERS, writesAppFile);
+      const { useTool } = await openEditorOn(t, computer);
+      computer.write(PHONE);
+      assert.match((await useTool('deis_plan')).text, /"sql": "apply"[^]*has not got migrations\/002_phone\.sql/);
+      const { builds } = cluster;
+      assert.match((await useTool('deis_deploy')).text, /^Error: Nothing was changed.*"sql": "apply"/);
+      assert.equal(cluster.builds, builds);
+      assert.match((await useTool('deis_deploy', { sql: 'apply' })).confirmation, /002.{1,2}phone/);
+      assert.deepEqual(applied, ['002_phone.sql']);
+      assert.match((await useTool('deis_plan')).text, /Call deisDeploy to carry it out/);
+    });
+
   it('gives drafts and writes nothing, and checks a file without a cluster', async (t) => {
     const files = { ...NODE_APP, '.env': 'NODE_ENV=production\nDB_NAME=site\nDB_PASSWORD=database' };
     const { computer, useTool } = await openEditor(t, files, { hasCluster: false });

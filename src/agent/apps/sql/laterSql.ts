@@ -53,12 +53,13 @@ export async function findOpenSql(
   return await read().catch(fallBackTo(NONE));
 }
 
-/** What a deploy may offer for a prepared image. */
+/** What a deploy may offer for a prepared image, or what a plan expects it to offer. */
 export async function readOpenSqlFiles(
   _agent: Agent,
   { app: name, id, files }: Input<'openSqlFiles'>,
 ): Promise<OpenSqlFiles> {
   const app = await readApp(name);
+  if (id === '') return await findOpenSql(app, await readRelease(app.releases[0]), files);
   // Another deploy has discarded the image, so its release is refused.
   if (app.prepared?.id !== id) return NONE;
   return await findOpenSql(app, await readRelease(app.prepared), files);

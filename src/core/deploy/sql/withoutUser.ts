@@ -4,19 +4,23 @@ import type { SqlAnswer, SqlOffer, SqlOrder } from '../../model/deploys/tables';
 
 const MAX_NAMED = 20;
 
-/** `spell` says how the caller gives an order, as in "push with -o sql=skip". Undefined if the release may go on. */
-export function describeRefusal(
-  app: string,
-  { steps = [], risky }: SqlOffer,
-  spell: (order: SqlOrder) => string,
-): string | undefined {
-  if (steps.length === 0) return undefined;
-  const it = steps.length === 1 ? 'it' : 'them';
+/** Sentences that continue "The" or "because the". */
+export function describeSteps(app: string, { steps = [], risky }: SqlOffer): string {
   const riskyFiles = new Set(risky.map(({ file }) => file));
   const risks = steps.filter((file) => riskyFiles.has(file));
   return [
-    `Nothing was released, because the database of ${app} has not got ${joinNames(steps, MAX_NAMED)}, and the new code may need ${it}.`,
+    `database of ${app} has not got ${joinNames(steps, MAX_NAMED)}, and the new code may need ${steps.length === 1 ? 'it' : 'them'}.`,
     ...(risks.length > 0 ? [`Statements in ${joinNames(risks, MAX_NAMED)} drop, rename or overwrite something.`] : []),
+  ].join(' ');
+}
+
+/** `spell` says how the caller gives an order, as in "push with -o sql=skip". Undefined if the release may go on. */
+export function describeRefusal(app: string, offer: SqlOffer, spell: (order: SqlOrder) => string): string | undefined {
+  const { steps = [] } = offer;
+  if (steps.length === 0) return undefined;
+  const it = steps.length === 1 ? 'it' : 'them';
+  return [
+    `Nothing was released, because the ${describeSteps(app, offer)}`,
     `To apply ${it} before the release, ${spell('apply')}.`,
     `To release without ${it} this once, ${spell('skip')}.`,
     'To dismiss a file that you have applied by hand, run Deploy This Folder in the window.',

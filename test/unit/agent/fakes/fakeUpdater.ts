@@ -180,7 +180,13 @@ export class FakeUpdater {
     if (process.after !== undefined && isAlive(process.after)) process.startsAt = Date.now() + 1;
     if (Status.State === 'ready' && Date.now() >= process.startsAt) Status.State = 'starting';
     if (!isAlive(process) || Date.now() - process.startsAt < START_MS / 2) return;
-    const { needs, pool, laterError, refusal = REFUSAL, ...rest } = (process.behaviour ??= this.behaviourOf(version, type));
+    const {
+      needs,
+      pool,
+      laterError,
+      refusal = REFUSAL,
+      ...rest
+    } = (process.behaviour ??= this.behaviourOf(version, type));
     const free = hasSpareLogin(process) ? SPARE_CONNECTIONS - this.#heldWith(true) : SHARE - this.held;
     const error = rest.error ?? (process.held + free < needs ? refusal : laterError);
     if (error === undefined) {

@@ -17,6 +17,7 @@ import { writeMissing } from '../shared/dockerfiles';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
+import { withSqlSteps } from '../shared/sqlFiles';
 import { hasAppFile } from '../file/findFile';
 import { readRunning } from '../file/readDeclared';
 import { findComposeBuild, findRecordedBuild, topOf, type RecordedBuild } from './recordedBuild';
@@ -131,23 +132,22 @@ function describeBuild({ app, source, build }: CodeApp): string {
 export async function describeCodeOnly(flow: Flow, request: FolderRequest, app: string) {
   const code = await readCode(flow, request, app);
   const line = (kind: string, owner: string, text: string) => ({ kind, text, source: '', isChosen: true, app: owner });
-  return (
-    code && {
-      app,
-      isReleased: true,
-      lines: code.apps
-        .toReversed()
-        .flatMap((each) => [
-          line('app', each.app, describeBuild(each)),
-          ...describeWritten(each).map((text) => line('dockerfile', each.app, text)),
-        ]),
-      leftOut: [],
-      refusals: code.refusals.map((text) => ({ text, source: '' })),
-      warnings: [...code.unapplied, ...code.notices],
-      nodeMb: undefined,
-      missing: [],
-    }
-  );
+  if (code === undefined) return undefined;
+  return await withSqlSteps(flow, code.cluster, code.apps, {
+    app,
+    isReleased: true,
+    lines: code.apps
+      .toReversed()
+      .flatMap((each) => [
+        line('app', each.app, describeBuild(each)),
+        ...describeWritten(each).map((text) => line('dockerfile', each.app, text)),
+      ]),
+    leftOut: [],
+    refusals: code.refusals.map((text) => ({ text, source: '' })),
+    warnings: [...code.unapplied, ...code.notices],
+    nodeMb: undefined,
+    missing: [],
+  });
 }
 
 /** One app from exactly this source. A running app's SQL files are watched as in a deploy of its whole folder. */

@@ -1,10 +1,12 @@
 /** What a program or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
 import { describeFileForProgram } from '../../file/forProgram';
 import type { FileProposal } from '../../file/proposal';
+import { appsWithSql } from '../file/proposeFile';
 import { findStoreRefusal, warningsOfDraft } from '../programQuestions';
 import type { FolderRequest } from '../shared/deployment';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
+import { withSqlSteps } from '../shared/sqlFiles';
 import { compareDraft, readDraft } from './readDraft';
 
 const NO_CHANGES: Omit<FileProposal, 'app'> = {
@@ -30,7 +32,7 @@ export async function describeDraftForProgram(flow: Flow, request: FolderRequest
     await findStoreRefusal(flow, request.cluster, proposal.stores),
   );
   const withoutSource = <T>(note: T) => ({ ...note, source: '' });
-  return {
+  return await withSqlSteps(flow, request.cluster, compared === undefined ? [] : appsWithSql(compared), {
     app,
     isReleased: ofFile.isReleased,
     apps,
@@ -40,5 +42,5 @@ export async function describeDraftForProgram(flow: Flow, request: FolderRequest
     warnings: ofFile.warnings,
     nodeMb: ofFile.nodeMb,
     missing: ofFile.missing,
-  };
+  });
 }

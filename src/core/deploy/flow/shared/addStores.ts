@@ -66,7 +66,12 @@ async function addRedis({ display, questions, redis }: Flow, owner: Owner): Prom
   );
 }
 
-async function addFolder({ display, questions, apps }: Flow, owner: Owner, path: string, images: readonly Built[]): Promise<void> {
+async function addFolder(
+  { display, questions, apps }: Flow,
+  owner: Owner,
+  path: string,
+  images: readonly Built[],
+): Promise<void> {
   const { cluster, app, mayErase } = owner;
   const request = { app, path, storage: await questions.chooseStorage(owner) };
   const prepared = images.find((image) => image.app === app)?.id;

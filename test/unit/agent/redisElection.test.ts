@@ -83,10 +83,10 @@ describe('A Redis on five nodes', () => {
       await assertWritesWithin(cluster, name === 'reboots' ? 45 : 15);
     });
 
-  it('takes writes again within 11 s if the node of the primary is silent, which leaves clients time to reconnect', async (test) => {
+  it('takes writes again within 9 s if the node of the primary is silent, which leaves clients time to reconnect', async (test) => {
     const { cluster, primary } = await start(test);
     cluster.cutOff = [primary];
-    await assertWritesWithin(cluster, 11);
+    await assertWritesWithin(cluster, 9);
   });
 
   it('shows no primary from the moment that an election begins', async (test) => {

@@ -20,6 +20,10 @@ export async function testRedis(repository: Repository, author: Author, signal: 
   let subject = '';
   try {
     for (const { name, redis } of (await readContents(repository, backup)).apps) {
+      if (redis?.hasSnapshot === false && !redis.isCache) {
+        const detail = `It lacks the keys of the Redis of ${name}, which could not be saved. Run Back Up Now, and test again.`;
+        return { outcome: 'failed', testedAt: Date.now(), backup, detail };
+      }
       if (redis?.hasSnapshot !== true) continue;
       subject = `It is the Redis of ${name}. `;
       const saved = { memoryMb: redis.memoryMb, read: () => repository.readFile(backup, keysFile(name)), signal };

@@ -4,6 +4,7 @@ import net from 'node:net';
 import { PassThrough } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { CONTENTS_FILE, parseContents, type Contents } from '../../../src/agent/backups/contents';
+import { testRedis } from '../../../src/agent/backups/redisTest';
 import { saveApps } from '../../../src/agent/backups/saveApps';
 import { createAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
 import { updateRedis } from '../../../src/agent/cluster/redisRecord';
@@ -49,6 +50,17 @@ async function start(test: TestContext, { hasPrimary = true, memoryMb = 32 }) {
 describe('The backup of apps with a Redis', () => {
   it('says that it has keys to test', async (test) => {
     assert.deepEqual(await (await start(test, {})).save(), { hasRedis: true });
+  });
+
+  it('does not pass its restore test if it lacks those keys', async (test) => {
+    const { save, saved } = await start(test, { hasPrimary: false });
+    await assert.rejects(save());
+    const [{ apps, ...rest } = assert.fail()] = saved;
+    const text = JSON.stringify({ ...rest, apps: apps.filter(({ name }) => name === 'shop') });
+    const repository = { open: () => undefined, listApps: () => [{ id: 'a' }], readFile: () => [Buffer.from(text)] };
+    const { outcome, detail } = await testRedis(repository as never, { cluster: 'old', tag: 'a' }, test.signal);
+    assert.equal(outcome, 'failed');
+    assert.match(detail ?? '', /lacks the keys of the Redis of shop/);
   });
 
   for (const [when, trouble, code] of [

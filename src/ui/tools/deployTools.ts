@@ -140,6 +140,10 @@ export const deploy: Tool = async (call) => {
   const hidden = [...(own ?? [])];
   const made = (await call.command('deis.planDeploy', where).catch(refusePlan(own))) as Plan;
   const obstacle = findObstacle(made, call.mayAsk, sql);
+  if (obstacle === NEEDS_SQL && own !== undefined) {
+    const { hide } = hidingOf(await readApps(found, appsOf(made), call.signal), own);
+    throw invalidInput(`Nothing was changed.${asData(hide(made.warnings.join('\n')))}\n${obstacle}`);
+  }
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deisPlan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
   const losses = await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made));

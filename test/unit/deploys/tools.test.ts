@@ -60,7 +60,7 @@ describe('deis_plan', () => {
       computer.write(PHONE);
       assert.match((await useTool('deis_plan')).text, /"sql": "apply"[^]*has not got migrations\/002_phone\.sql/);
       const { builds } = cluster;
-      assert.match((await useTool('deis_deploy')).text, /^Error: Nothing was changed.*"sql": "apply"/);
+      assert.match((await useTool('deis_deploy')).text, /^Error: Nothing was changed[^]*"sql": "apply"/);
       assert.equal(cluster.builds, builds);
       assert.match((await useTool('deis_deploy', { sql: 'apply' })).confirmation, /002.{1,2}phone/);
       assert.deepEqual(applied, ['002_phone.sql']);

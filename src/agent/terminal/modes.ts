@@ -90,7 +90,9 @@ export async function changeModes(operation: Operation, request: ModeRequest): P
       case 'jobs:off':
         return { lines: [`Paused the scheduled jobs and workers of ${site}.`] };
       case 'maintenance:on':
-        note(`Closed ${site}, and paused the jobs and workers.${links.length > 0 ? ' To get in, open:' : ''}`);
+        note(
+          `Closed ${site}, and paused the jobs and workers.${links.length > 0 ? ' To get in, open the link of each address that you use:' : ''}`,
+        );
         return { lines: links.map(({ url }) => url) };
       case 'maintenance:off':
         return { lines: [`Ended the maintenance of ${site}.`] };

@@ -19,6 +19,7 @@ import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from 
 import { startWriters } from '../rig/writers';
 import { assertRunsAgent, assertUpkeep, updateUnderRequests } from './agents';
 import { buildRelease, LAST_RELEASE, needsRelease, readAgent } from './builds';
+import { assertBlogGetsFile, assertBlogGetsOnlyCode, setUpBlog } from './composeApp';
 import {
   assertIsPrivate,
   assertRedisIsKept,
@@ -53,11 +54,12 @@ async function createWith(release: Operator, bucket: Bucket, story: TestContext)
   const alert = await raiseAlert(old, story);
   await release.databases.add(id, SITE, context);
   const shop = await setUpShop(old);
+  const blog = await setUpBlog(old);
   await setUpPrivateApp(old);
   await deployGallery(old, bucket);
   const backup = await backUpNotes(old, bucket);
   await Promise.all([witness.waitForRun(0), alert.waitUntilSent()]);
-  return { id, witness, alert, shop, backup };
+  return { id, witness, alert, shop, blog, backup };
 }
 
 /** A window of its own also finds a cluster whose setup has failed. */
@@ -137,7 +139,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
   cleanUps.push(() => s3.stop());
   const bucket = s3.bucket('backups');
   const old = await openOperator(USER, undefined, dist);
-  const { id, witness, alert, shop, backup } = await createWith(old, bucket, story).finally(() => old.dispose());
+  const { id, witness, alert, shop, blog, backup } = await createWith(old, bucket, story).finally(() => old.dispose());
 
   const operator = await openOperator(USER);
   cleanUps.push(() => operator.dispose());
@@ -206,6 +208,14 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     deploy: {
       title: "asks a user only about the value of its own in the site's next deploy",
       run: () => assertShopIsDeployed(cluster, shop),
+    },
+    compose: {
+      title: 'releases a push of an app from Compose with its stage, port and value, and says what is not applied',
+      run: () => assertBlogGetsOnlyCode(cluster, blog),
+    },
+    writtenFile: {
+      title: 'writes the deis.jsonc of that app, whose deploy keeps its stage, port and value',
+      run: () => assertBlogGetsFile(cluster, blog),
     },
     key: {
       title: 'lets the key of the release operate apps, and names the value that differs from the file',

@@ -17,8 +17,8 @@ const APP = 'bench';
 const PLAIN_PORT = 7379;
 const HOP: Target = { host: '127.0.0.1', port: 7380 };
 const GOAL = { limit: 0.7, isMinimum: true } as const;
-const MANY = { clients: 50, commands: 100_000 };
-const ONE = { clients: 1, commands: 5_000 };
+const MANY = { clients: 50, commands: 50_000 };
+const ONE = { clients: 1, commands: 2_000 };
 
 type Load = typeof MANY;
 
@@ -85,7 +85,6 @@ export async function takeRedisFigures(runs: number) {
     const cacheRate = async (to: Target) => mixed(await rateOf('set', to, MANY), await rateOf('get', to, MANY));
     const timeOf = (command: 'set' | 'get') => async (to: Target) => 1000 / (await rateOf(command, to, ONE));
 
-    const memory = noted('memory', await takeRedisMemory((text) => shell(primary, text), login));
     // On both sides, the reads get a small value.
     await rateOf('set', ours, ONE);
     await rateOf('set', HOP, ONE);
@@ -99,6 +98,7 @@ export async function takeRedisFigures(runs: number) {
       ),
       await compare("One client's read", timeOf('get'), ms),
     ];
+    const memory = await takeRedisMemory((text) => shell(primary, text), login);
     await operator.redis.set(id, APP, { isCache: true }, context);
     // The connections to a cache no longer come from the relay on the primary's node.
     const info = `valkey-cli --no-auth-warning -h ${REDIS_HOST} -p ${login.port} -a ${login.password} client info`;

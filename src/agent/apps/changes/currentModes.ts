@@ -9,7 +9,8 @@ import { findPlan } from '../releases/keptPlans';
 
 /** What the app has of its own stays, unless it is from a backup and so may be outdated. Only a new app also takes over the pause. */
 function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 'backup'): AppRecord {
-  const [first, second] = origin === 'backup' ? [site, app.modes] : [app.modes, site];
+  const first = origin === 'backup' ? site : app.modes;
+  const second = origin === 'backup' ? app.modes : site;
   const modes = {
     password: first?.password ?? second?.password,
     maintenance: first?.maintenance ?? second?.maintenance,

@@ -39,7 +39,7 @@ class Agents {
     const side = this.sides.find((each) => each.includes(i)) ?? [];
     if (call === 'status') return this.#status(i, side);
     const releases = [{ version: 2, summary: '', createdAt: 0 }];
-    const apps = this.apps.map((name) => ({ name, scale: { web: 1 }, releases, configNames: [] }));
+    const apps = this.apps.map((name) => ({ name, scale: { web: 1 }, releases, restarts: {}, configNames: [] }));
     const nodes = side.map((each) => ({ address: `10.0.0.${each}`, containers: this.#containers(each) }));
     return {
       apps: describeApps({ apps, domains: [] } as unknown as Parameters<typeof describeApps>[0], nodes, this.incidents),

@@ -9,11 +9,6 @@ import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig
 import { APP, type Contender } from './contender';
 import { withSteps } from './steps';
 
-/** Version 0.9.0 asks this about a folder without deis.jsonc. The answer takes the plan as it is offered. */
-const EARLIER_ANSWERS: object = {
-  confirmPlan: ({ plan, edits }: Record<string, unknown>) => Promise.resolve({ plan, edits }),
-};
-
 /** `dist`: the bundles of an earlier release. */
 export async function createWithProduct(dist?: string): Promise<Contender> {
   const operator = await openOperator(dist === undefined ? 'bench' : 'bench-earlier', undefined, dist);
@@ -25,8 +20,7 @@ export async function createWithProduct(dist?: string): Promise<Contender> {
   };
   const deployByPlan = async (folder: string, report: (step: string) => void): Promise<void> => {
     const reporting = { ...context, report, write: () => undefined };
-    const answers = dist === undefined ? {} : EARLIER_ANSWERS;
-    await runPlan(openCluster(operator, id), APP, folder, (_deployment, work) => work(reporting), answers, report);
+    await runPlan(openCluster(operator, id), APP, folder, (_deployment, work) => work(reporting), {}, report);
   };
   const idle = mkdtempSync(path.join(stage.folder, 'idle-'));
   writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');

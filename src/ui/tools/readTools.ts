@@ -15,14 +15,16 @@ import {
   type ToolCall,
 } from './toolCall';
 import type { App } from '../../core/model/cluster/apps';
+import { nameModes } from '../../core/model/apps/modes';
 import { describeFailedRequests } from '../../core/model/apps/traffic';
 
 const MAX_LISTED = 50;
 const MAX_RELEASES = 5;
 
-function summarizeApp({ id, structure, isFailing, requestFailures, warnings }: App): string {
+function summarizeApp({ id, structure, modes, isFailing, requestFailures, warnings }: App): string {
   const facts = [
     describeStructure(structure),
+    ...nameModes(modes),
     isFailing && 'failing',
     requestFailures && describeFailedRequests(requestFailures),
     ...new Set(withoutDismissed(warnings).map((warning) => `warning: ${labelOfWarning(warning)}`)),
@@ -44,13 +46,15 @@ async function describeCluster({ core, signal }: ToolCall, cluster: ClusterSnaps
 
 /** It leaves out the output of health checks and jobs, which may hold values. */
 async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal): Promise<string> {
-  const { processes, releases, withImage, domains, configNames } = await core.apps.readDetails(cluster.id, app, signal);
+  const details = await core.apps.readDetails(cluster.id, app, signal);
+  const { processes, releases, withImage, domains, modes, configNames } = details;
   const list = (names: readonly string[]): string => joinNames(names, MAX_LISTED) || 'none';
   const stateOf = (all: readonly { app: string; state: string }[] = []): string =>
     all.find((each) => each.app === app)?.state ?? 'none';
   const facts = [
     `Processes: ${list(processes.map(({ type, number, release, state }) => `${type}.${number} ${release} ${state}`))}`,
     `Domains: ${list(domains)}`,
+    `Modes: ${list(nameModes(modes))}`,
     `Names of its values: ${list(configNames)}`,
     `Database: ${stateOf(cluster.database?.databases)}. Redis: ${stateOf(cluster.redis)}.`,
     `Can roll back to: ${list(withImage.filter((version) => version !== releases[0]?.version).map((version) => `v${version}`))}`,

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { AgentError } from '../../../src/agent/errors';
+import { appSettings } from '../../../src/ui/apps/appSettings';
 import { draftIn, openEditor, openEditorOn } from './codingAgent';
 import { answering, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN } from './memoryCluster';
@@ -50,6 +51,18 @@ it('A log keeps the plain values of deis.jsonc, and hides the others', async (t)
   await computer.setConfig('shop', { COLOUR: 'teal' });
   t.mock.method(computer.core.apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v1: bakery in teal\n');
   assert.match((await useTool('deis_logs')).text, /v1: bakery in \[hidden\]/);
+});
+
+it('deis_status says why visitors are turned away and workers stand still, without the password', async (t) => {
+  const { cluster, computer, useTool } = await openEditor(t, { Dockerfile });
+  await computer.deploy('', answering('Deploy'));
+  await computer.call(appSettings, { app: 'shop', password: true, jobs: false });
+  const password = cluster.record('shop').modes?.password?.text ?? assert.fail();
+  for (const input of [{}, { app: undefined }]) {
+    const { text } = await useTool('deis_status', input);
+    assert.match(text, /password, jobs off/);
+    assert.ok(!text.includes(password));
+  }
 });
 
 describe('deis_plan', () => {

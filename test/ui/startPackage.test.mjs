@@ -78,7 +78,7 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
     await ui.openContainer(page, 'Extensions');
     await page.locator('.extensions-list').getByText('Deis: Cheap Cluster').first().click();
     const text = ui.webview(page);
-    const picture = text.getByRole('img', { name: 'A fault drill has powered off' });
+    const picture = text.getByRole('img', { name: 'The tree shows five droplets' });
     await picture.waitFor();
     assert.ok(await picture.evaluate(async (image) => (await image.decode(), image.naturalWidth > 0)));
     await text.getByRole('link', { name: 'Lost nodes', exact: true }).first().click();

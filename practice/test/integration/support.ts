@@ -142,14 +142,18 @@ export function listAt(value: unknown, where: string): readonly unknown[] {
   return Array.isArray(found) ? found : [];
 }
 
+/** With a shorter pause, a wait of some seconds would exceed the API's rate limit. */
+const LONGEST_PAUSE_MS = 320;
+
 /** Asks again until the answer is the one waited for; fails with the last one. */
 export async function until(ask: () => Promise<Answer>, isIt: (answer: Answer) => boolean): Promise<Answer> {
-  for (const end = performance.now() + MAX_WAIT_MS; ;) {
+  const end = performance.now() + MAX_WAIT_MS;
+  for (let pauseMs = 20; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
     const answer = await ask();
     if (isIt(answer)) return answer;
     if (performance.now() > end)
       throw new Error(`Waited in vain; last answer ${answer.status}: ${answer.text.slice(0, 300)}`);
-    await sleep(20);
+    await sleep(pauseMs);
   }
 }
 

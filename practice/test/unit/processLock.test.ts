@@ -40,7 +40,8 @@ describe('the lock of a state folder', () => {
     assert.deepEqual(readdirSync(folder), ['process.lock']);
   });
 
-  it('A process that needs minutes to start keeps its lock', async () => {
+  it('A process that needs minutes to start keeps its lock', async (t) => {
+    t.mock.method(os, 'uptime', () => 3_600); // A lock from before the computer started would count as dead.
     writeFileSync(file, living);
     const started = new Date(Date.now() - 5 * 60_000);
     utimesSync(file, started, started);

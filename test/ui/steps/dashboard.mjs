@@ -20,7 +20,7 @@ export async function readDashboard(t, { page }) {
     await shop.waitFor();
     const router = dashboard().getByRole('row', { name: /^Router 3 \d\d\.\d\d%/ });
     await router.getByRole('img', { name: /^\d+ outages?$/ }).waitFor();
-    await dashboard().getByText('Nothing is measured while VS Code is closed').waitFor();
+    await dashboard().getByText('Measuring needs an open VS Code').waitFor();
   });
 
   await t.test('The dashboard names the node that is closest to a limit once, with a remedy', async () => {

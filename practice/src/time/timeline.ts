@@ -210,8 +210,10 @@ export class VirtualTimeline implements Timeline {
       });
       return;
     }
-    // The tick keeps the anchor fresh, so that a machine that wakes from sleep finds time where it was.
-    this.#timer = setTimeout(() => this.#runTurn(), Math.min(Math.ceil(dueIn), TICK_MS));
+    // The tick keeps the anchor fresh, so that a machine that wakes from sleep finds time where it was. It counts from the anchor,
+    // because each request sets the timer anew.
+    const tickIn = Math.max(0, this.#anchorReal + TICK_MS - this.realNow());
+    this.#timer = setTimeout(() => this.#runTurn(), Math.ceil(Math.min(dueIn, tickIn)));
     if (this.#queue.awaited === 0) this.#timer.unref();
   }
 

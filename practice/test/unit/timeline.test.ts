@@ -122,6 +122,19 @@ describe('virtual time', () => {
     assert.ok(timeline.now() <= 1000 + 5000);
   });
 
+  it('virtual time goes on while a client asks several times a second', (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    let real = 0;
+    timeline = new VirtualTimeline(1, 0, () => real);
+    while (real < 20_000) {
+      timeline.touch();
+      real += 250;
+      t.mock.timers.tick(250);
+    }
+
+    assert.equal(timeline.now(), 20_000);
+  });
+
   it('virtual time does not run what was cancelled, and runs it no more often than asked', async () => {
     const time = atFullSpeed();
     const log: string[] = [];

@@ -78,7 +78,8 @@ export class Ledger {
         (_, work) => work({ ...context, write: () => undefined }),
         {},
       );
-      this.#acknowledge(API, build, api?.release);
+      // After an election between the two releases, the result lacks the first number. `check` looks for the release anyway.
+      this.#acknowledge(API, build, api && (api.release ?? this.#of(API).release + 1));
       this.#acknowledge(SITE, build, pages?.release);
     } else {
       const cron = app === APPS[0] ? [{ command: this.#jobCommand, schedule: '* * * * *' }] : [];

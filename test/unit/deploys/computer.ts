@@ -96,7 +96,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     observer: { snapshots: () => [], onDidChange: () => ({ dispose: ignore }), refresh: async () => undefined },
   };
   const node = { name: 'node-1', publicAddress: 'node-1', hostKeys: [''] };
-  const journal = { data: { spec: { provider: 'local' }, nodes: [node], steps: [], domain: DOMAIN } };
+  const journal = { data: { spec: { provider: 'local', instances: 1 }, nodes: [node], steps: [], domain: DOMAIN } };
   const operations = {
     beside: (_: string, signal: AbortSignal, work: (signal: AbortSignal) => unknown) => work(signal),
     untilDestroyed: () => CONTEXT.signal,

@@ -42,6 +42,20 @@ describe('A deploy of several apps', LEFT_TO_CI, () => {
     assert.deepEqual(codes(), ['site 2', 'api 2']);
   });
 
+  it('releases each app once, although Swarm elects a new leader between them', async (t) => {
+    const { cluster, computer, codes } = await deployed(t, WITH_API);
+    computer.write(code(2));
+    cluster.losesLeaderAt = 'shop';
+
+    const shown = await computer.deployFromRow('shop', onlyCode());
+
+    assert.equal(textOf(shown, 'error'), '');
+    assert.equal(cluster.losesLeaderAt, undefined);
+    assert.deepEqual(codes(), ['site 2', 'api 2']);
+    assert.equal(cluster.record('shop-api').releases[0]?.version, 2);
+    assert.match(textOf(shown, 'notification'), /^shop v2 is running/);
+  });
+
   it('says that it may have gone on if the connection is lost during the release, but not during a build', async (t) => {
     const { cluster, computer, codes } = await deployed(t, WITH_API);
     computer.write(code(2));

@@ -52,7 +52,7 @@ export async function openDocker(path: string, options: DockerOptions = {}): Pro
     options.signal?.throwIfAborted();
     // While there is no leader, Swarm's calls hang.
     if (error instanceof IdleTimeoutError && SWARM_PATH.test(path)) throw noQuorum();
-    throw new Error(`Docker does not answer on this node (${messageOf(error)}).`);
+    throw new Error(`Docker does not answer on this node: ${messageOf(error)}`);
   });
   const status = reply.statusCode ?? 500;
   if (status < 400) return reply;

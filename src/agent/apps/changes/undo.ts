@@ -135,6 +135,7 @@ export async function undo(agent: Agent, stream: Stream, change: FailedChange, e
   const note = describeRest(rest);
   if (note === undefined || stream.signal.aborted || hasCode(error, 'interrupted') || hasCode(error, 'noQuorum'))
     return error;
-  const message = `${messageOf(error)} ${note}`;
+  // An error of the system, such as "read ECONNRESET", has no full stop.
+  const message = `${messageOf(error).replace(/\w$/, '$&.')} ${note}`;
   return error instanceof AgentError ? error.withMessage(message) : new AgentError('failed', message);
 }

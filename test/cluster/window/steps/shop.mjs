@@ -66,7 +66,8 @@ export const sharedFolder = {
     const out = fs.mkdtempSync(window.file('out-'));
     await window.chooseInRow(FOLDER_ROW, 'Copy from Shared Folder…');
     await ui.chooseFile(page, 'Copy from the Shared Folder of shop', out);
-    await window.notified(/Copied/);
+    // The notification of the first copy may still be open. This copy also has the file of the worker.
+    await window.notified(/Copied \d+ files/);
     const copy = fs.readdirSync(out, { recursive: true }).find((name) => name.endsWith('hello.txt'));
     assert.equal(fs.readFileSync(path.join(out, copy), 'utf8'), text);
 

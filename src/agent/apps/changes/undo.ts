@@ -135,7 +135,6 @@ export async function undo(agent: Agent, stream: Stream, change: FailedChange, e
   const note = describeRest(rest);
   if (note === undefined || stream.signal.aborted || hasCode(error, 'interrupted') || hasCode(error, 'noQuorum'))
     return error;
-  // An error of the system, such as "read ECONNRESET", has no full stop.
-  const message = `${messageOf(error).replace(/\w$/, '$&.')} ${note}`;
+  const message = `${messageOf(error)} ${note}`;
   return error instanceof AgentError ? error.withMessage(message) : new AgentError('failed', message);
 }

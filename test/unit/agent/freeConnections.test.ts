@@ -221,6 +221,27 @@ describe('An app whose processes take every connection that becomes free', () =>
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
+  it('gets its worker back if only the new web process fails', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
+    await shop.leak('web');
+    shop.swarm.behaviourOf = (version, type) => ({
+      ...SMALL,
+      laterError: version === 2 && type === 'web' ? 'Error: no license' : undefined,
+    });
+    await assert.rejects(shop.set(), /web process exited.*v1 remains the current release\.$/);
+    shop.startLeader();
+    await shop.cluster.pass(60);
+    const { versions, fewestServing, hasSpareLogins } = shop.swarm;
+    assert.deepEqual([versions, fewestServing, hasSpareLogins], ['1,1,1', 2, false]);
+  });
+
+  it('says that the site may pause if the first pool takes the spare connections', async (t) => {
+    const shop = await withShop(t, SPRING, { web: 1, worker: 1 });
+    await shop.leak('web');
+    await shop.restart();
+    assert.match(shop.warnings(), /site may pause/);
+  });
+
   it('is still changed, with a pause, if a process needs more connections than the spare login has', async (t) => {
     const shop = await withLeaks(t, { web: 2 });
     shop.swarm.behaviourOf = () => GREEDY;

@@ -16,7 +16,7 @@ import { withRestart } from '../releases/releases';
 import { OneByOne } from './oneByOne';
 import { rollOut, rollOutInTurn, type RollOut } from './rollOut';
 import { findShortage, hasTakenAll, RECOUNT_MS, waitForStopped } from './shortage';
-import { rollOutWithSpareLogin } from './withSpareLogin';
+import { returnWorkers, rollOutWithSpareLogin } from './withSpareLogin';
 
 const isUnhealthy = (error: unknown): error is AgentError => error instanceof AgentError && error.code === 'unhealthy';
 const namesNoCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean => diagnosis === undefined;
@@ -104,8 +104,16 @@ export async function rollOutWithConnections(
     } catch (error) {
       if (!isUnhealthy(error)) throw error;
       // A process that has failed although it could connect is no reason to stop one that serves.
-      if (hasOtherCause(error)) throw error;
+      if (hasOtherCause(error)) {
+        // A restart has no other release to return to.
+        if (what !== 'restart') await returnWorkers(agent, stream, wanted);
+        throw error;
+      }
       if (what === 'restart' && !lacksConnection(error.lines ?? [])) throw giveUp(error);
+      stream.send({
+        event: 'warning',
+        text: 'The spare connections were not enough. So old processes stop until there is room, and the site may pause.',
+      });
     }
   }
   // A restart has no other release to return to, so another cause would keep the only process of a type down.

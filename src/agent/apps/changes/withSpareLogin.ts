@@ -6,7 +6,8 @@ import type { AppRecord } from '../../cluster/appRecord';
 import { readRelease } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';
 import type { Stream } from '../../stream';
-import { sleep } from '../../system/timing';
+import { messageOf } from '../../errors';
+import { log, sleep } from '../../system/timing';
 import type { Agent } from '../agent';
 import { withLogins } from '../containers/oneOff';
 import { applyServices, serviceTargets } from '../containers/services';
@@ -44,4 +45,16 @@ export async function rollOutWithSpareLogin(
   await sleep(RECOUNT_MS, stream.signal);
   await waitForStopped(agent, stream, old);
   return await rollOut(agent, stream, wanted);
+}
+
+/** After a failure. The workers were replaced first, and can't start again while an old web process has the connections. */
+export async function returnWorkers(agent: Agent, stream: Stream, wanted: RollOut): Promise<void> {
+  const { old } = wanted;
+  if (serviceTargets(old).every(({ type }) => type === 'web')) return;
+  try {
+    await rollOutWithSpareLogin(agent, stream, { ...wanted, app: old, data: await readRelease(old.releases[0]) });
+  } catch (error) {
+    // The error of the change says which processes have not returned.
+    log(`${old.name} could not return through its spare login: ${messageOf(error)}`);
+  }
 }

@@ -2,8 +2,9 @@ import { Readable } from 'node:stream';
 import { runningScale } from '../../core/model/apps/modes';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { UNDO_HOURS } from '../../core/model/data/restore';
+import { readReported } from '../cluster/peers';
 import { AgentError } from '../errors';
-import { jobsOf } from '../jobs/definitions/describeJobs';
+import { describeJobs } from '../jobs/definitions/describeJobs';
 import type { PipedRestore } from '../restore/database/fromPipe';
 import { askPrimary, requireDatabase } from './database';
 import { keptInLog } from './keepInLog';
@@ -13,8 +14,9 @@ import type { RequestOf, TerminalResult } from './request';
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
 
 /** A staging copy would otherwise work through production's rows, and send its mail. */
-function requirePaused({ app }: Operation): void {
-  const hasJobs = jobsOf(app).some(({ schedules }) => schedules.length > 0);
+function requirePaused({ agent, state, app }: Operation): void {
+  const jobs = describeJobs(state, app, Date.now());
+  const hasJobs = jobs.some(({ schedules }) => schedules.length > 0);
   const hasWorkers = Object.entries(runningScale(app.scale, app.modes)).some(
     ([type, count]) => type !== 'web' && count > 0,
   );
@@ -22,6 +24,12 @@ function requirePaused({ app }: Operation): void {
   if (running.length > 0)
     throw refusal(
       `${app.name} has ${running.join(' and ')} that would act on the restored rows, so nothing was changed. Pause them with "deis jobs:off -a ${app.name}", or add --keep-running.`,
+    );
+  const { containers } = readReported(agent.peers);
+  const isWorking = containers.some((each) => each.app === app.name && each.type !== 'web');
+  if (isWorking || jobs.some(({ runningSince }) => runningSince !== undefined))
+    throw refusal(
+      `A worker or a scheduled job of ${app.name} still runs, and would act on the restored rows, so nothing was changed. Wait until "deis info -a ${app.name}" shows that it has ended, or add --keep-running.`,
     );
 }
 

@@ -119,12 +119,13 @@ export function withRedisForecast(
       sentence,
     };
   }
-  const moving = all.flatMap(({ app, primary = '' }) => (leaving.includes(primary) ? app : []));
+  const moving = all.filter(({ primary = '' }) => leaving.includes(primary));
   const sentences = [
     forecast.sentence,
     spare < forecast.remainingTolerance && `${fact}, and can spare ${spare === 0 ? 'none' : `only ${spare}`} of them.`,
     moving.length > 0 &&
-      `The Redis of ${joinNames(moving)} loses its primary, so its commands fail for up to 45 seconds.`,
+      `The Redis of ${joinNames(moving.map(({ app }) => app))} loses its primary, so its commands fail for up to 45 seconds.`,
+    moving.some(({ isCache }) => isCache) && 'A cache may lose its last writes.',
   ];
   const remainingTolerance = Math.min(forecast.remainingTolerance, spare);
   return { ...forecast, remainingTolerance, sentence: sentences.filter(Boolean).join(' ') };

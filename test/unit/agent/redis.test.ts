@@ -129,6 +129,13 @@ describe('Redis in the rest of the cluster', () => {
     assert.equal(findRedisShortage([redis], at(5), true), undefined);
   });
 
+  it('says before its primary is powered off that a cache may lose writes', () => {
+    const votes = { members: 5, membersUpAfter: 4, remainingTolerance: 1, breaksQuorum: false, sentence: 'Fine.' };
+    const forecast = (isCache: boolean) => withRedisForecast(votes, [at(1)], [{ ...redis, copies: members, isCache }]);
+    assert.match(forecast(true).sentence, /may lose its last writes\.$/);
+    assert.match(forecast(false).sentence, /45 seconds\.$/);
+  });
+
   it('takes twice its limit and a little more from the apps', () => {
     const node = { kind: 'droplet', members: 5, memory: 470 * MB, available: 0, availableSwap: 0, tasks: 9 } as const;
     assert.equal(planBudget(node).memory - planBudget({ ...node, redisMb: reservedMbOf(redis) }).memory, 96 * MB);

@@ -52,7 +52,9 @@ export async function openDocker(path: string, options: DockerOptions = {}): Pro
     options.signal?.throwIfAborted();
     // While there is no leader, Swarm's calls hang.
     if (error instanceof IdleTimeoutError && SWARM_PATH.test(path)) throw noQuorum();
-    throw new Error(`Docker does not answer on this node: ${messageOf(error)}`);
+    // Unlike ours, an error of the system is no whole sentence.
+    const end = error instanceof Error && 'syscall' in error ? '.' : '';
+    throw new Error(`Docker does not answer on this node: ${messageOf(error)}${end}`);
   });
   const status = reply.statusCode ?? 500;
   if (status < 400) return reply;

@@ -55,7 +55,7 @@ export async function askAboutDraft(
     ...(changes.length > 0 ? [''] : []),
     maySave
       ? `The plan is saved as ${APP_FILE}. To change something first, choose "${EDIT}".`
-      : `The plan is not saved, because ${APP_FILE} would also apply to the app of the folder's other Dockerfile.`,
+      : `The plan is not saved, because ${APP_FILE} would also apply to another app from this folder.`,
   ];
   const ask = () =>
     proposal === undefined

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
+import { CODE, fileOf, open } from './declaredSite';
 import { MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM node\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
@@ -94,4 +95,41 @@ describe('A second app from another Dockerfile of the folder', () => {
       assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), hasFile);
       assert.equal(shown.find(({ kind }) => kind === 'dialog')?.choices.includes('Edit as File'), !hasFile);
     });
+});
+
+describe('A second copy of a folder that runs without a deis.jsonc', () => {
+  const withValues = (values: string): Files => ({
+    'compose.yaml': `services: { web: { build: ., ports: [80], environment: { ${values} } } }`,
+  });
+
+  it('saves no file, which the next deploy would apply to the first copy', async (t) => {
+    const { computer } = await open(t, { Dockerfile, ...withValues('MODE: live') });
+    await computer.deployAsProgram('shop');
+    computer.write(withValues('MODE: sandbox'));
+    await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
+
+    const shown = await computer.deployFromRow('staging', answering('Deploy', 'Deploy as Staging Copy'));
+    await computer.deployAsProgram('shop');
+
+    assert.match(textOf(shown, 'dialog'), /The plan is not saved/);
+    assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
+    assert.equal((await computer.readConfig('shop'))['MODE'], 'live');
+  });
+});
+
+describe('The subfolder of an app that the deis.jsonc above keeps private', () => {
+  for (const [how, more] of Object.entries({ 'with a plan': { plan: true }, 'without a plan': {} }))
+    it(`is refused to a program ${how}`, async (t) => {
+      const { cluster, computer } = await open(t, { ...CODE, ...fileOf() });
+      const shown = await computer.deployAsProgram('api', 'server', more);
+      assert.match(textOf(shown, 'error'), /keeps this folder's app private/);
+      assert.deepEqual(cluster.records, []);
+    });
+
+  it('gets a warning in its plan, which the subfolder of a public app does not', async (t) => {
+    const { computer } = await open(t, { ...CODE, ...fileOf() });
+    const dialogOf = async (folder: string) => textOf(await computer.deploy(folder, () => undefined), 'dialog');
+    assert.match(await dialogOf('server'), /Warning: .* keeps this folder's app private/);
+    assert.doesNotMatch(await dialogOf('client'), /Warning/);
+  });
 });

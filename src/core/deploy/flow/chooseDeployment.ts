@@ -3,7 +3,7 @@ import { hasAbility } from '../../model/cluster/abilities';
 import { APP_FILE } from '../../model/apps/appFile';
 import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import { codeOnly, fromSource } from './code/codeOnly';
-import { checkUnappliedFile, findFile, fromFile, hasAppFile } from './file/findFile';
+import { checkUnappliedFile, findFile, fromFile, hasAppFile, refuseClosedFolder } from './file/findFile';
 import { fromGuess } from './draft/fromGuess';
 import type { Deployment, DeployRequest, FolderRequest } from './shared/deployment';
 import type { Flow } from './shared/flow';
@@ -41,6 +41,7 @@ async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<De
 }
 
 export async function chooseDeployment(flow: Flow, request: DeployRequest): Promise<Deployment> {
+  if (!flow.questions.hasUser) await refuseClosedFolder(flow, request);
   const chosen = request.isWholeFolder ? await fromFolder(flow, request) : await fromSource(flow, request);
   return await noteUnappliedFile(flow, chosen);
 }

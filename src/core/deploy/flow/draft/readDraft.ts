@@ -11,8 +11,10 @@ import { parseAppFile } from '../../file/parse';
 import type { FileProposal } from '../../file/proposal';
 import { draftFolder, type Choices, type FolderDraft } from '../../guess/plan/draftFolder';
 import type { Sheet } from '../../guess/plan/sheet';
+import { describeClosedFolder } from '../file/findFile';
 import { readWarnings } from '../file/readWarnings';
 import { compareFile, type ComparedFile } from '../file/proposeFile';
+import { findOriginal } from '../file/stagingCopy';
 import type { FolderRequest, ProposedDraft } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
 
@@ -166,7 +168,8 @@ export async function compareDraft(
   if (takenNames !== undefined)
     return await compareDraft(flow, request, app, await readDraft(flow, source, { ...choices, takenNames }));
   const refusals = [...refuseOpenChoice(draft), ...draft.refusals];
-  const warnings = warningsOf(draft);
+  const closed = await describeClosedFolder(flow, source.folder);
+  const warnings = [...(closed === undefined ? [] : [{ text: closed, source: '' }]), ...warningsOf(draft)];
   const { folders } = flow.parts.deps.deployTools;
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);
@@ -196,8 +199,12 @@ export async function compareDraft(
     ),
   );
   const proposal = withKnownValues(compared.proposal, sheets);
+  const original = flow.questions.hasUser
+    ? request.cluster && (await findOriginal(flow, request.cluster, compared))
+    : undefined;
   return {
     ...common,
+    maySave: maySave && original === undefined,
     refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
     proposal: { ...proposal, ownValues: await withProblems(folders, source.folder, proposal.ownValues) },
     fromProcfile: await readWarnings(folders, compared),

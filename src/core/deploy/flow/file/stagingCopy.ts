@@ -10,16 +10,25 @@ import type { Flow } from '../shared/flow';
 import type { ComparedFile } from './proposeFile';
 
 /** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
-function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top, isDraft }: ComparedFile) {
+export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile) {
+  const {
+    folder,
+    named,
+    top,
+    isDraft,
+    proposal,
+    running: { internalNames },
+  } = compared;
+  const hasOthers = [...internalNames.keys()].some((other) => named.every(({ name }) => name !== other));
+  if (proposal.isReleased || !hasOthers) return undefined;
   const { id } = cluster;
   const build = named[0] && buildOf(named[0]);
   const usual = flow.questions.staging?.usualAppOf(cluster, folder);
   const namesake = suggestAppName(flow.apps.rulesOf(id), path.basename(folder));
-  return flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
+  return await flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
     const all = await flow.apps.list(id, context.signal);
-    // A new try of a copy asks no more.
     const { password, areJobsOff } = all.find((each) => each.id === named[0]?.name)?.modes ?? {};
-    if (password !== undefined && areJobsOff === true) return undefined;
+    const isCopyProtected = password !== undefined && areJobsOff === true;
     const released = all.filter(({ structure }) => Object.keys(structure).length > 0);
     const running = await Promise.all(
       released.map(async ({ id: app }) => ({ app, ...(await flow.plans.read(id, app, context)) })),
@@ -30,9 +39,9 @@ function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top
       const isSameBuild = describeOrigin(origin && { ...origin, top }) === describeOrigin(build && { ...build, top });
       const isSameFile = plan?.isFromFile === true && isDraft !== true;
       if ((plan?.app ?? app) !== app || !(isSameBuild || isSameFile)) continue;
-      if (app === usual || app === namesake) return app;
+      if (app === usual || app === namesake) return { app, isCopyProtected };
       if (origin?.top === top && (await hasCommit(flow.parts.deps.deployTools, folder, each, context.signal)))
-        return app;
+        return { app, isCopyProtected };
     }
     return undefined;
   });
@@ -41,11 +50,11 @@ function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, named, top
 /** Call it before anything is created. */
 export async function wantsStaging(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile): Promise<boolean> {
   const { staging } = flow.questions;
-  const { app, named, proposal, running } = compared;
-  const hasOthers = [...running.internalNames.keys()].some((other) => named.every(({ name }) => name !== other));
-  if (staging === undefined || proposal.isReleased || named[0]?.name !== app || !hasOthers) return false;
+  const { app, named } = compared;
+  if (staging === undefined || named[0]?.name !== app) return false;
   const original = await findOriginal(flow, cluster, compared);
-  return original !== undefined && (await staging.offer({ cluster, app }, original));
+  // A new try of a copy asks no more.
+  return original?.isCopyProtected === false && (await staging.offer({ cluster, app }, original.app));
 }
 
 /** The apps exist, and the cluster has their plan, so one password covers them all. An error stops the deploy before its first build. */

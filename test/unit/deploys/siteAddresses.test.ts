@@ -212,7 +212,11 @@ describe('A running site', () => {
 
   it('gives way to a name from a user or a program', LONG, async (t) => {
     const { cluster, computer, names } = await running(t);
+    // The file keeps the API private, so a program can only deploy it to a private app.
+    await computer.core.apps.create(CLUSTER, 'second', CONTEXT);
+    await computer.call(appSettings, { app: 'second', isPrivate: true });
     await computer.deployAsProgram('second', 'server');
+    assert.equal(cluster.running('second')?.code, 'new');
     await computer.deploy('server', answering('New app', 'third', 'Deploy'));
     assert.deepEqual(names(), ['second', 'shop', 'shop-api', 'third']);
     assert.equal(cluster.running('shop-api')?.code, 'old');

@@ -50,9 +50,7 @@ export async function answerForPush(
   const offer = offerSql(tables, open);
   const answer = answerTo(offer, order);
   const refusal =
-    order === undefined
-      ? describeRefusal(app, offer, (each) => `push with -o sql=${each}`)
-      : findUnboundStep(tables, answer);
+    describeRefusal(app, offer, order, (each) => `push with -o sql=${each}`) ?? findUnboundStep(tables, answer);
   if (refusal !== undefined) throw new AgentError('invalidInput', refusal);
   return answer;
 }

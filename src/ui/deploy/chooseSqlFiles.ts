@@ -61,7 +61,10 @@ async function pick(app: string, offer: SqlOffer, files: readonly string[]): Pro
     files
       .filter((file) => !offer.withoutText.includes(file))
       .map((label) => ({ label, detail: detailOf(label), picked: offer.added.includes(label) })),
-    { title: `Which SQL files should run in the database of ${app}?`, placeHolder: 'The others are offered again' },
+    {
+      title: `Which SQL files should run in the database of ${app}?`,
+      placeHolder: 'They run in this order. The others are offered again',
+    },
   );
   return chosen && { apply: chosen.map(({ label }) => label), dismiss: [] };
 }
@@ -79,12 +82,30 @@ async function askAboutUnknown(app: string, offer: SqlOffer): Promise<SqlAnswer 
   return chosen === undefined ? undefined : NOTHING;
 }
 
+/** The other files are asked about again, because the new code may need them. */
+async function dismissSome(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
+  const chosen = await chooseSeveral(
+    offer.files.map((label) => ({ label })),
+    { title: `Which SQL files must never run in the database of ${app}?`, placeHolder: 'They are not offered again' },
+  );
+  if (chosen === undefined) return undefined;
+  const dismiss = chosen.map(({ label }) => label);
+  const stays = (file: string): boolean => !dismiss.includes(file);
+  const rest = await askAboutAdded(app, {
+    ...offer,
+    files: offer.files.filter(stays),
+    added: offer.added.filter(stays),
+    doubtful: offer.doubtful.filter(({ file }) => stays(file)),
+  });
+  return rest && { apply: rest.apply, dismiss: [...dismiss, ...rest.dismiss] };
+}
+
 /** The first button never runs a doubtful file. */
 async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
-  const { added, doubtful, advice, isEmpty = false } = offer;
-  const files = [...added, ...doubtful.map(({ file }) => file)];
+  const { files, added, doubtful, advice, isEmpty = false } = offer;
+  if (files.length === 0) return NOTHING;
   const isOne = files.length === 1;
-  const dismiss = 'Dismiss';
+  const dismiss = isOne ? 'Dismiss' : 'Dismiss…';
   const without = isOne ? 'Deploy Without It' : WITHOUT;
   const subject = isOne ? 'a SQL file that has' : 'SQL files that have';
   const question = isEmpty
@@ -106,7 +127,7 @@ async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | 
   const chosen = await showInfo(question, { modal: true, detail }, ...buttons, dismiss);
   if (chosen === CHOOSE) return await pick(app, offer, files);
   if (chosen === APPLY) return { apply: [...added], dismiss: [] };
-  if (chosen === dismiss) return { apply: [], dismiss: files };
+  if (chosen === dismiss) return isOne ? { apply: [], dismiss: files } : await dismissSome(app, offer);
   return chosen === undefined ? undefined : NOTHING;
 }
 
@@ -114,6 +135,6 @@ async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | 
 export async function chooseSqlFiles(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
   const first = offer.unknown.length === 0 ? NOTHING : await askAboutUnknown(app, offer);
   if (first === undefined) return undefined;
-  const second = offer.added.length + offer.doubtful.length === 0 ? NOTHING : await askAboutAdded(app, offer);
+  const second = await askAboutAdded(app, offer);
   return second && { apply: [...first.apply, ...second.apply], dismiss: [...first.dismiss, ...second.dismiss] };
 }

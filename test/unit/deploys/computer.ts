@@ -47,7 +47,8 @@ export type User = (shown: Shown) => string | undefined;
 export function answering(...wanted: string[]): User {
   return ({ kind, choices }) => {
     const [next] = wanted;
-    const answer = kind === 'input' || next === undefined ? next : choices.find((choice) => choice.includes(next));
+    const isAsGiven = kind === 'input' || next === undefined || (kind === 'list' && next === ALL);
+    const answer = isAsGiven ? next : choices.find((choice) => choice.includes(next));
     if (answer !== undefined) wanted.shift();
     return answer;
   };

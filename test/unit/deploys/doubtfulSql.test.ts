@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { LEFT_TO_CI } from '../../form';
-import { ALL, textOf, type Files, type User } from './computer';
+import { ALL, ALL, textOf, type Files, type User } from './computer';
 import { askedAboutSql, deployWithSql, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
 const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int);' };
@@ -37,7 +37,7 @@ for (const [writesAppFile, how] of WAYS) {
       assert.deepEqual(applied, ['002_phone.sql']);
       await site.deploy(CHOOSE, 'rollback_002');
       assert.deepEqual(applied, ['002_phone.sql', 'rollback_002_orders.sql']);
-      await site.deploy('Dismiss');
+      await site.deploy('Dismiss', ALL);
       assert.deepEqual(askedAboutSql(await site.deploy()), []);
     });
 

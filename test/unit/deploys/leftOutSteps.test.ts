@@ -1,8 +1,8 @@
 /** The first button must not lose data because of a SQL file that it leaves out, or takes for a migration. */
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, type TestContext } from 'node:test';
 import { textOf, type Files } from './computer';
-import { deployWithSql, PHONE, USERS, WAYS } from './sqlSite';
+import { APPLY, deployWithSql, PHONE, USERS, WAYS } from './sqlSite';
 
 const CREATE = 'CREATE TABLE phones (phone text);';
 const COPY = 'INSERT INTO phones SELECT phone FROM users;';
@@ -31,7 +31,7 @@ const MOVES: Record<string, [Files, string[]]> = {
       'migrations/004_drop_fax.sql': 'ALTER TABLE users DROP COLUMN fax;',
       'migrations/copy_phones.sql': COPY,
     },
-    ['002_create.sql', '004_drop_fax.sql'],
+    ['002_create.sql'],
   ],
 };
 
@@ -60,3 +60,34 @@ for (const [writesAppFile, how] of WAYS)
       assert.deepEqual(applied, ['003_drop_fax.sql']);
     });
   });
+
+describe('A step that waits for a left-out file', () => {
+  async function withWaiting(t: TestContext) {
+    const site = await deployWithSql(t, USERS);
+    site.computer.write({
+      'migrations/002_drop.sql': DROP,
+      'migrations/003_orders.sql': 'CREATE TABLE orders (id int);',
+      'migrations/copy.sql': COPY,
+    });
+    return site;
+  }
+
+  it('holds the later steps, and stops a push and a program unless they skip it', async (t) => {
+    const { computer, applied, code } = await withWaiting(t);
+    const refusal = /002_drop.sql runs only if you pick it, because it removes data/;
+    assert.match(textOf(await computer.push('shop'), 'error'), refusal);
+    assert.match(textOf(await computer.deployAsProgram('shop', '', { sql: 'apply' }), 'error'), refusal);
+    assert.equal(code(), 'old');
+    await computer.deployAsProgram('shop', '', { sql: 'skip' });
+    assert.deepEqual([code(), applied], ['new', []]);
+  });
+
+  it('is listed in its order, and runs after only that file is dismissed', async (t) => {
+    const { applied, deploy } = await withWaiting(t);
+    const shown = await deploy('Dismiss', 'copy.sql', 'Deploy Without');
+    const list = shown.find(({ kind }) => kind === 'list');
+    assert.match(list?.choices.join() ?? '', /002_drop.*003_orders.*copy/);
+    await deploy(APPLY);
+    assert.deepEqual(applied, ['002_drop.sql', '003_orders.sql']);
+  });
+});

@@ -52,7 +52,7 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
   }
   const confirm = answering('Deploy');
   const shown = await computer.deploy('', (asked) => {
-    const isAboutSql = asked.choices.includes('Dismiss');
+    const isAboutSql = asked.choices.some((each) => each.startsWith('Dismiss'));
     return isAboutSql ? asked.choices[0] : (confirm(asked) ?? asked.choices.find((each) => each === answer));
   });
   const first = { shown, applied: applied.splice(0) };

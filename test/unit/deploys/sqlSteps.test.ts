@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { openEditorOn } from './codingAgent';
-import { textOf, type Files } from './computer';
+import { ALL, textOf, type Files } from './computer';
 import { CRASHES } from './memoryCluster';
 import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, withInit } from './sqlSite';
 
@@ -108,7 +108,7 @@ describe('A SQL file outside "init"', () => {
       for (const name of Object.keys(QUERIES)) assert.ok(!question.includes(name), name);
     }
     assert.deepEqual([first.applied, applied], [['schema.sql'], ['004_label.sql']]);
-    await deploy('Dismiss');
+    await deploy('Dismiss', ALL);
     assert.deepEqual(askedAboutSql(await deploy()), []);
   });
 
@@ -217,9 +217,11 @@ for (const [who, release] of Object.entries(UNATTENDED))
       await release(site);
       assert.equal(code(), 'third');
 
-      computer.write({ ...MAIL, 'migrations/004_drop.sql': 'ALTER TABLE users DROP COLUMN phone;' });
+      computer.write(MAIL);
       await release(site, 'skip');
       await release(site, 'apply');
+      computer.write({ 'migrations/004_drop.sql': 'ALTER TABLE users DROP COLUMN phone;' });
+      assert.match(textOf(await release(site, 'apply'), 'error'), /004_drop.sql runs only if you pick it/);
       assert.deepEqual(applied, ['003_mail.sql']);
       await site.deployQuickly();
       assert.deepEqual(applied, ['003_mail.sql', '002_copy.sql', '004_drop.sql']);

@@ -34,21 +34,29 @@ export function findDoubts(tables: Tables, lacking: readonly string[], held: Rea
   return reasons;
 }
 
-/** Why each of `lacking` does not run. `undecided` are further files that don't run either. */
-function findLeftOut(tables: Tables, lacking: readonly string[], undecided: readonly string[] = []): Reasons {
+/** Why a step among `lacking` waits for the user. The later ones wait too, so that steps keep their order. `undecided` files don't run. */
+function findHeld(tables: Tables, lacking: readonly string[], undecided: readonly string[] = []): Reasons {
   const leftOut = new Set([...findDoubts(tables, lacking).keys(), ...undecided]);
-  const waiting = findWaiting(textsOf(tables, [...lacking, ...undecided]), (file) => leftOut.has(file));
-  const held = [...waiting].map(([file, other]) => [file, `it removes data, and may rely on ${other}`] as const);
-  return findDoubts(tables, lacking, new Map(held));
+  const texts = textsOf(tables, [...lacking, ...undecided]);
+  const waiting = findWaiting(texts, (file) => leftOut.has(file));
+  const held = new Map<string, string>();
+  for (const { file } of texts.filter((each) => !leftOut.has(each.file))) {
+    const [first] = held.keys();
+    const other = waiting.get(file);
+    if (other !== undefined) held.set(file, `it removes data, and may rely on ${other}`);
+    else if (first !== undefined) held.set(file, `it comes after ${first}`);
+  }
+  return held;
 }
 
 /** Only a user decides about the files that were open before, or that may have run. */
-function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): string[] | undefined {
-  if (earlier === undefined) return undefined;
+function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
+  if (earlier === undefined) return { steps: undefined, held: undefined };
   const old = new Set(earlier);
   const lacking = added.filter((file) => !old.has(file));
-  const leftOut = findLeftOut(tables, lacking, [...earlier, ...unknown]);
-  return lacking.filter((file) => !leftOut.has(file));
+  const doubts = findDoubts(tables, lacking);
+  const [held] = [...findHeld(tables, lacking, [...earlier, ...unknown])].map(([file, reason]) => ({ file, reason }));
+  return { steps: lacking.filter((file) => !doubts.has(file)), held };
 }
 
 /** An empty database gets all of `init` unasked, and nothing without it. */
@@ -62,10 +70,11 @@ export function offerSql(tables: Tables, found: OpenSqlFiles): SqlOffer {
   const open = found.isEmpty === true ? withoutInit(tables, found) : found;
   const { added, unknown, isEmpty } = open;
   const lacking = new Set(added);
-  const leftOut = findLeftOut(tables, added);
+  const leftOut = findDoubts(tables, added, findHeld(tables, added));
   return {
+    files: added,
     added: added.filter((file) => !leftOut.has(file)),
-    steps: listSteps(tables, open),
+    ...listSteps(tables, open),
     unknown,
     isEmpty,
     doubtful: [...leftOut].map(([file, reason]) => ({ file, reason })),

@@ -15,15 +15,22 @@ export function describeSteps(app: string, { steps = [], risky }: SqlOffer): str
 }
 
 /** `spell` says how the caller gives an order, as in "push with -o sql=skip". Undefined if the release may go on. */
-export function describeRefusal(app: string, offer: SqlOffer, spell: (order: SqlOrder) => string): string | undefined {
-  const { steps = [] } = offer;
-  if (steps.length === 0) return undefined;
+export function describeRefusal(
+  app: string,
+  offer: SqlOffer,
+  order: SqlOrder | undefined,
+  spell: (order: SqlOrder) => string,
+): string | undefined {
+  const { steps = [], held } = offer;
+  if (steps.length === 0 || order === 'skip' || (order === 'apply' && held === undefined)) return undefined;
   const it = steps.length === 1 ? 'it' : 'them';
   return [
     `Nothing was released, because the ${describeSteps(app, offer)}`,
-    `To apply ${it} before the release, ${spell('apply')}.`,
+    held === undefined
+      ? `To apply ${it} before the release, ${spell('apply')}.`
+      : `${held.file} runs only if you pick it, because ${held.reason}.`,
     `To release without ${it} this once, ${spell('skip')}.`,
-    'To dismiss a file that you have applied by hand, run Deploy This Folder in the window.',
+    `To pick a file, or to dismiss one that you have applied by hand, run Deploy App on the row of ${app} in the window.`,
   ].join(' ');
 }
 

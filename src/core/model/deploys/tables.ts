@@ -62,10 +62,14 @@ export interface SqlEffect {
 
 /** What the window asks about. */
 export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
+  /** All files that have not run, in the order in which they would. */
+  readonly files: string[];
   /** The files that the first button runs. */
   readonly added: string[];
-  /** Those of them that stop a push or a program. Undefined with an agent of protocol 9. */
+  /** The files that stop a push or a program. Undefined with an agent of protocol 9. */
   readonly steps: string[] | undefined;
+  /** The first of those that only a user can run. */
+  readonly held: { readonly file: string; readonly reason: string } | undefined;
   /** Each reason follows "because". */
   readonly doubtful: { readonly file: string; readonly reason: string }[];
   /** These can't be picked. */

@@ -83,7 +83,7 @@ export function listApps(state: State, live: readonly App[], { json }: RequestOf
     addresses[0] ?? 'none',
     describeSettings(live[index]),
   ]);
-  return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS', 'MODES'], ...rows]) };
+  return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS', 'NOTES'], ...rows]) };
 }
 
 export async function showInfo(operation: Operation, app: App, { json }: RequestOf<'info'>): Promise<TerminalResult> {

@@ -1,5 +1,5 @@
 /** Adds and removes the owner's certificates. */
-import { dayOf } from '../../core/model/apps/https';
+import { dayOf, LOCAL_REFUSES_OWN } from '../../core/model/apps/https';
 import { covers, isWildcard } from '../../core/model/apps/wildcards';
 import { hasLocalHttps } from '../../core/model/cluster/names';
 import { joinNames } from '../../core/model/format';
@@ -72,8 +72,7 @@ export async function addCertificate(
   const state = await readState();
   const owner = state.apps.find(({ name }) => name === app);
   if (owner === undefined) throw noSuchApp(app);
-  if (hasLocalHttps(state.cluster?.domain))
-    throw refusal("A cluster on this computer makes its own certificates, and can't serve another one.");
+  if (hasLocalHttps(state.cluster?.domain)) throw refusal(LOCAL_REFUSES_OWN);
   const time = Date.now();
   const { pem, names, expiresAt, isTrusted } = readBundle(text, (await readIfPresent(ROOTS_FILE)) ?? '', time);
   const all = namesOfApp(state, app);

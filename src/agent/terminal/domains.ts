@@ -3,6 +3,7 @@ import { requireDomain } from '../../core/model/apps/appRules';
 import { BUNDLE_TOO_LARGE, dayOf, MAX_BUNDLE_BYTES, type Certificate } from '../../core/model/apps/https';
 import { warnOfRedirect } from '../../core/model/apps/primaryDomain';
 import { isWildcard } from '../../core/model/apps/wildcards';
+import { hasLocalHttps } from '../../core/model/cluster/names';
 import { joinNames } from '../../core/model/format';
 import type { App } from '../../protocol';
 import { addDomain, removeDomain } from '../apps/appCalls';
@@ -30,7 +31,7 @@ export function addAppDomain(operation: Operation, { domain }: RequestOf<'domain
         : { event: 'warning', text: redirect },
     );
     const added = { ...state, domains: [{ kind: 'domain' as const, domain, app: app.name }] };
-    if (isWildcard(domain) && installedFor(added, domain) === undefined)
+    if (isWildcard(domain) && installedFor(added, domain) === undefined && !hasLocalHttps(state.cluster?.domain))
       stream.send({
         event: 'output',
         text: `For HTTPS, a wildcard needs a certificate of your own: deis certs:add -a ${app.name} < bundle.pem`,

@@ -1,5 +1,12 @@
-import { dayOf, SHARED_QUOTA, WILDCARD_NEEDS_OWN, type Certificate } from '../../core/model/apps/https';
+import {
+  dayOf,
+  LOCAL_REFUSES_OWN,
+  SHARED_QUOTA,
+  WILDCARD_NEEDS_OWN,
+  type Certificate,
+} from '../../core/model/apps/https';
 import { isWildcard } from '../../core/model/apps/wildcards';
+import { hasLocalHttps } from '../../core/model/cluster/names';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPublic } from '../../core/model/machines/providers';
 import { age } from '../words';
@@ -12,13 +19,16 @@ interface Words {
 
 /** When a domain's certificate expires, or why it has none. */
 export function describeCertificate(
-  cluster: Pick<ClusterSnapshot, 'provider'>,
+  cluster: Pick<ClusterSnapshot, 'provider' | 'domain'>,
   certificate: Certificate,
   now = Date.now(),
 ): Words {
   const { state, expiresAt, hasSharedQuota } = certificate;
   if (certificate.isOwn === true) return describeOwn(certificate);
-  if (isWildcard(certificate.domain)) return { short: 'no certificate: add your own', long: WILDCARD_NEEDS_OWN };
+  if (isWildcard(certificate.domain))
+    return hasLocalHttps(cluster.domain)
+      ? { short: 'no certificate', long: LOCAL_REFUSES_OWN }
+      : { short: 'no certificate: add your own', long: WILDCARD_NEEDS_OWN };
   const { short, long } = describeState(cluster, certificate, now);
   if (expiresAt === undefined) {
     const isTried = hasSharedQuota && (state !== 'off' || isPublic(cluster));

@@ -2,7 +2,8 @@
 import { readFile, stat } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { refuse } from '../../core/model/apps/appRules';
-import { bundleSizeProblem, type Certificate } from '../../core/model/apps/https';
+import { bundleSizeProblem, LOCAL_REFUSES_OWN, type Certificate } from '../../core/model/apps/https';
+import { hasLocalHttps } from '../../core/model/cluster/names';
 import { joinNames } from '../../core/model/format';
 import { decodeText } from '../../core/parse/text';
 import type { Arguments } from '../arguments';
@@ -58,6 +59,7 @@ async function changeAsChosen(found: FoundApp, certificates: readonly Certificat
         )
       : undefined;
   }
+  if (chosen !== undefined && hasLocalHttps(found.cluster.domain)) refuse(LOCAL_REFUSES_OWN);
   const pem = chosen && (await readChosenFiles());
   return pem === undefined ? undefined : await add(found, pem);
 }

@@ -4,6 +4,7 @@ import { SHARED_QUOTA, WILDCARD_NEEDS_OWN } from '../../core/model/apps/https';
 import { warnOfRedirect } from '../../core/model/apps/primaryDomain';
 import { isWildcard } from '../../core/model/apps/wildcards';
 import type { AppDetails } from '../../core/model/cluster/apps';
+import { hasLocalHttps } from '../../core/model/cluster/names';
 import { appCommand } from '../calls/frames';
 import { canUse } from '../needs';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
@@ -47,7 +48,7 @@ async function offerHttps(
   } = details?.certificates?.find((one) => one.domain === domain) ?? {};
   const isOn = state !== 'off' && state !== 'impossible' && isOwn !== true;
   const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
-  if (isWildcard(domain) && isOwn !== true) notes.push(WILDCARD_NEEDS_OWN);
+  if (isWildcard(domain) && isOwn !== true && !hasLocalHttps(cluster.domain)) notes.push(WILDCARD_NEEDS_OWN);
   const enable = 'Enable HTTPS…';
   // Without a button, VS Code shows only the first words.
   if ((await showInfo([message, ...notes].join(' '), state === 'off' ? enable : 'OK')) === enable)

@@ -12,7 +12,9 @@ import { OwnCertificates } from '../../../src/agent/https/ownCertificates';
 import { idOf, storeAccount, storePem, updateCertificate } from '../../../src/agent/https/store';
 import { DAY } from '../../../src/core/model/measures';
 import { appSettings } from '../../../src/ui/apps/appSettings';
+import type { Command } from '../../../src/ui/calls/services';
 import { describeHttps } from '../../../src/ui/https/appHttps';
+import { describeCertificate } from '../../../src/ui/https/describeCertificate';
 import { addDomain, removeDomain } from '../../../src/ui/router/domains';
 import { domainsRow } from '../../../src/ui/router/domainsRow';
 import { Target } from '../../../src/ui/target';
@@ -40,10 +42,30 @@ describe('A wildcard', () => {
   it('is listed, but is no address, no primary domain and no host for the health check', async (t) => {
     const { cluster, computer, stdoutOf } = await shop(t);
     await computer.deployAsProgram('shop');
-    assert.match(await stdoutOf('apps'), /http:\/\/shop\.example\.test +\*\.shop\.test/);
+    assert.match(await stdoutOf('apps'), /ADDRESS +NOTES\n.*http:\/\/shop\.example\.test +\*\.shop\.test/);
     assert.match(await stdoutOf('info'), /^Address: http:\/\/shop\.example\.test\nWildcards: \*\.shop\.test$/m);
     assert.equal(cluster.record('shop').checkHost, `shop.${DOMAIN}`);
     await assert.rejects(computer.call(appSettings, { app: 'shop', primaryDomain: '*.shop.test' }), /not a wildcard/);
+  });
+
+  it('is said to need an own certificate, except on this computer, which refuses one at once', async (t) => {
+    const { computer } = await shop(t);
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
+    const run = async (command: Command, answer: string) => textOf(await computer.run(command, row, answering(answer)));
+    const certificate = { domain: '*.a.test', state: 'impossible', hasSharedQuota: false } as const;
+    const describeAt = (domain: string) => describeCertificate({ provider: 'local', domain }, certificate).short;
+    assert.match(await run(addDomain, '*.a.test'), /needs a certificate of your own/);
+    assert.deepEqual([DOMAIN, 'localhost'].map(describeAt), ['no certificate: add your own', 'no certificate']);
+
+    const local = { ...computer.core.snapshot(), domain: 'localhost' };
+    const here =
+      (command: Command): Command =>
+      (services, call) => {
+        Object.assign(services.operator, { find: () => local });
+        return command(services, call);
+      };
+    assert.match(await run(here(addDomain), '*.b.test'), /points to the routers\.$/);
+    assert.match(await run(here(appSettings), 'Own certificate'), /can't serve another one/);
   });
 
   it("can't cover the cluster's own names, or belong to two apps", async (t) => {

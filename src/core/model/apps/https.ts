@@ -74,4 +74,6 @@ export const FORWARDED_BY_FRONT = 'by=_deis-front;proto=https';
 export const BROWSER_WILL_ASK =
   'The cluster makes its own certificate, so the browser warns that the connection is not private. Choose Advanced, and continue to the site.';
 
+export const LOCAL_REFUSES_OWN = "A cluster on this computer makes its own certificates, and can't serve another one.";
+
 export const WILDCARD_NEEDS_OWN = 'For HTTPS, a wildcard needs a certificate of your own. Add one in App Settings.';

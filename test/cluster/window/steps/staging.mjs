@@ -108,7 +108,8 @@ async function addWildcard(window, { address }) {
   await ui.pick(window.page, /^Domains/);
   await window.answer('domain name', '*.shop.example');
   const advice = await readWhole(window, /answers requests for \*\.shop\.example/, 'staging-wildcard');
-  assert.match(advice, /a wildcard needs a certificate of your own/);
+  assert.match(advice, /points to the routers\./);
+  assert.doesNotMatch(advice, /certificate of your own/);
   await window.expand(COPY, 'Domains');
   await window.rowSays('*.shop.example', 'no certificate');
   await eventually(async () => assert.match(await visit(address, 'ann.shop.example'), /^401/), MINUTE);

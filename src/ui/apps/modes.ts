@@ -11,8 +11,10 @@ import {
   type ModeChanges,
   type ModeName,
 } from '../../core/model/apps/modes';
+import { findSiteHost } from '../../core/model/cluster/names';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
+import { isOnComputer } from '../../core/model/machines/providers';
 import { decodeText } from '../../core/parse/text';
 import type { Arguments } from '../arguments';
 import type { FoundApp } from '../calls/findApp';
@@ -131,20 +133,28 @@ async function askAboutMaintenance(app: string, { maintenance }: AppModes): Prom
   return page === undefined ? undefined : { isClosed: true, page };
 }
 
-async function offerLinks({ context }: Services, { apps, links }: ChangedModes): Promise<void> {
+/** The link at the name that Open App in Browser uses, because an added domain may lead to a stranger, who would get the key. */
+function chooseLink(cluster: FoundApp['cluster'], app: string, all: ChangedModes['links']): string | undefined {
+  const urls = all.flatMap((link) => (link.app === app ? link.url : []));
+  const hosts = urls.map((url) => new URL(url).hostname);
+  const host = (isOnComputer(cluster) ? findSiteHost(app, hosts) : undefined) ?? `${app}.${cluster.domain ?? ''}`;
+  // An app with a primary domain has only that link, because its other names redirect there.
+  return urls[hosts.indexOf(host)] ?? urls[0];
+}
+
+async function offerLinks({ context }: Services, { cluster }: FoundApp, changed: ChangedModes): Promise<void> {
+  const { apps } = changed;
+  const links = apps.flatMap((app) => chooseLink(cluster, app, changed.links) ?? []);
   const buttons = links.length === 0 ? [] : ['Open as Owner', 'Copy Link'];
   const chosen = await showInfo(
     `Closed ${joinNames(apps)} for maintenance, and paused the jobs and workers.`,
     ...buttons,
   );
-  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.map(({ url }) => url).join('\n'));
+  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.join('\n'));
   if (chosen !== 'Open as Owner') return;
   // Each app may have a domain of its own, and so needs its own cookie. The chosen app comes last, so that it ends up in front.
-  for (const app of apps.toReversed()) {
-    const link = links.find((each) => each.app === app);
-    if (link !== undefined)
-      await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(link.url, context)));
-  }
+  for (const link of links.toReversed())
+    await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(link, context)));
 }
 
 const QUESTIONS = { password: askAboutPassword, jobs: askAboutJobs, maintenance: askAboutMaintenance };
@@ -170,6 +180,6 @@ export async function askAndChangeMode(
   if (changed.warnings.length > 0) void showWarning(changed.warnings.join(' '), 'OK');
   if (changed.password !== undefined) void showPassword(site, changed.password);
   else if (changes.isClosed === true)
-    offerLinks(services, changed).catch((error: unknown) => reportError(error, services.log));
+    offerLinks(services, found, changed).catch((error: unknown) => reportError(error, services.log));
   else void showInfo(describeChange(found.app, site, changes));
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
+import * as vscode from 'vscode';
 import { changeApp } from '../../../src/agent/apps/changes/change';
 import { parseContents } from '../../../src/agent/backups/contents';
 import { describeCluster, describeWithoutImage } from '../../../src/agent/backups/saveApps';
@@ -150,6 +151,21 @@ describe('Maintenance', () => {
     t.mock.method(computer.core.apps.addresses, 'findLocal', async () => 'http://shop.localhost:20000');
     const { modes } = await set({ maintenance: true });
     assert.match(JSON.stringify(modes?.['ownerLinks']), /:20000\/\.well-known\/deis-open\?key=\w{32}"/);
+  });
+
+  it("gives a user the link at the app's usual name, because an added domain may lead elsewhere", async (t) => {
+    const { computer, deis, set } = await start(t, { isDeployed: false });
+    await deis('domains:add cafe.example');
+    t.mock.method(computer.core.apps.addresses, 'findLocal', async () => undefined);
+    const { mock } = t.mock.method(vscode.env.clipboard, 'writeText');
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop', setting: 'maintenance' });
+    await computer.run(appSettings, row, answering('Close the site', 'Copy Link'));
+    await set({ primaryDomain: 'cafe.example' });
+    await computer.run(appSettings, row, answering("owner's link", 'Copy Link'));
+    assert.deepEqual(
+      mock.calls.map(({ arguments: [text] }) => text.replace(/\/\.well-known\S+$/, '')),
+      [`http://shop.${DOMAIN}`, 'http://cafe.example'],
+    );
   });
 
   it('pauses the work of the site through a deploy, and ends with what was before', async (t) => {

@@ -1,10 +1,11 @@
+import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { ignoring } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/machines/providers';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import { confirm, showWarning, tell } from '../dialogs';
+import { confirm, showInfo, showWarning, tell } from '../dialogs';
 import { platformWords } from '../platformWords';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
@@ -37,11 +38,16 @@ export const openPorts = clusterCommand(
     const registration = areOpen || !hasAbility(cluster, 'users') ? '' : ' Registration is closed.';
     const result = `Ports ${portsOf(cluster)} of ${name} are ${areOpen ? 'already ' : ''}open.${registration}`;
     if (call.by === 'program' || cluster.guideSteps === undefined) tell(call, result);
-    else if (await admin.readAccount(id).catch(ignoring('loginRejected')))
-      tell(call, `${result} The setup is complete. Next, run Deploy App.`);
+    else if (await admin.readAccount(id).catch(ignoring('loginRejected'))) void offerDeploy(id, result);
     else void offerLogIn(id, result);
   },
 );
+
+async function offerDeploy(clusterId: string, result: string): Promise<void> {
+  const deploy = 'Deploy App…';
+  if ((await showInfo(`${result} The setup is complete. Next, run Deploy App.`, deploy)) === deploy)
+    await vscode.commands.executeCommand('deis.app.deploy', new Target(clusterId));
+}
 
 /** Another user has registered first, or registration was closed while strangers could reach the controller. */
 async function offerLogIn(clusterId: string, result: string): Promise<void> {

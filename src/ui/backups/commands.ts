@@ -14,7 +14,7 @@ import { clusterCommand } from '../calls/frames';
 import { pathOf } from '../localFiles';
 import type { Command } from '../calls/services';
 import { askPassphrase } from '../askPassphrase';
-import { confirm, showWarning, tell } from '../dialogs';
+import { confirm, showInfo, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import type { Call, TargetOptions } from '../target';
@@ -95,9 +95,10 @@ const setUp = clusterCommand(
     );
     const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
     const done = `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`;
-    const folders = call.by === 'user' ? await describeFolderKeys(core, cluster) : '';
-    if (folders === '') tell(call, done);
-    else void showWarning(done + folders, 'OK');
+    if (call.by === 'program') return;
+    const folders = await describeFolderKeys(core, cluster);
+    // Without a button, VS Code shows only the first words.
+    void (folders === '' ? showInfo : showWarning)(done + folders, 'OK');
   },
 );
 

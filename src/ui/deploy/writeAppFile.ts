@@ -53,8 +53,10 @@ export async function writeFileForUser(
   const file = path.join(folder, APP_FILE);
   if (isWritten) {
     await showLine(file, 1);
+    // Without a button, VS Code shows only the first words.
     void showInfo(
       `${APP_FILE} now says what ${app} has. From now on, it alone says what a deploy changes. Check it, deploy again, and commit it, so that pushes and other clones use it too.`,
+      'OK',
     );
     return;
   }
@@ -65,5 +67,5 @@ export async function writeFileForUser(
     vscode.Uri.file(file),
     `What ${app} has ↔ ${APP_FILE}`,
   );
-  void showInfo(`${APP_FILE} exists already, and was not changed. The left side shows what ${app} has now.`);
+  void showInfo(`${APP_FILE} exists already, and was not changed. The left side shows what ${app} has now.`, 'OK');
 }

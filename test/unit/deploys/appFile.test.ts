@@ -4,6 +4,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
+import { Target } from '../../../src/ui/target';
 import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { CODE, deployed, Dockerfile, fileOf, open, withEnv } from './declaredSite';
 
@@ -196,4 +197,15 @@ describe('Writing deis.jsonc', () => {
     computer.write({ 'deis.jsonc': 'mine' });
     assert.deepEqual([(await write()).isWritten, read()], [false, 'mine']);
   });
+});
+
+it('Write deis.jsonc gives its message a button, without which VS Code cuts it off', async (t) => {
+  const { computer } = await deployed(t);
+  computer.remove('deis.jsonc');
+  const shown = await computer.run(
+    writeAppFile,
+    new Target(CLUSTER, undefined, undefined, { name: 'shop' }),
+    answering(),
+  );
+  assert.deepEqual(shown.find(({ text }) => text.includes('now says what'))?.choices, ['OK']);
 });

@@ -79,8 +79,13 @@ describe('The commands of the platform', () => {
       await operator.platformConfig.change(id, {}, context());
       for (const verb of ['install', 'start'] as const) await operator.installation.run(id, verb, context());
 
+      const { mock } = t.mock.method(vscode.window, 'showInformationMessage');
+
       await run(openPorts);
 
+      const buttons = mock.calls.flatMap((call): unknown[] => call.arguments.slice(1));
+      assert.deepEqual(buttons, isTaken ? [] : ['Deploy App…']);
+      mock.restore();
       assert.equal(shown.join().includes('The setup is complete'), !isTaken);
       assert.equal(/No administrator could be created.*Log In as Administrator/.test(shown.join()), isTaken);
     });

@@ -91,8 +91,8 @@ function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveRepor
     .sort((a, b) => a.afterSeconds - b.afterSeconds);
 }
 
-/** The verdict, in one sentence: how long visitors got no answer. */
-function summarize({ plan, visited }: DrillMeasurement, web: Availability, words: OutageWords): string {
+/** The verdict, in one sentence: how long the requests of visitors failed. */
+function summarize({ plan, visited, samples }: DrillMeasurement, web: Availability, words: OutageWords): string {
   const event = `${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} ${words.stopped}`;
   const app = plan.app ?? 'the routers';
   if (web.sent === 0) return `Nothing was measured while ${event}, because this computer was asleep or offline`;
@@ -103,7 +103,9 @@ function summarize({ plan, visited }: DrillMeasurement, web: Availability, words
   if (web.failed === 0) return `${plan.app ?? 'The routers'} kept answering while ${event}${caveat}`;
   // The table rounds the stored tenths of a second, and must show the same number.
   const total = inSeconds(gapSeconds(web.totalOutageMs) * 1000);
-  const verdict = `Visitors got no answer from ${app} for ${total}${web.outages.length > 1 ? ' in total' : ''}`;
+  const hasErrorPages = samples['web']?.some(({ miss }) => typeof miss?.got === 'number') === true;
+  const got = hasErrorPages ? 'an error or no answer' : 'no answer';
+  const verdict = `Visitors got ${got} from ${app} for ${total}${web.outages.length > 1 ? ' in total' : ''}`;
   return web.failed === web.sent && visited.addresses.length === 0
     ? `${verdict}, because ${visited.name} does not resolve`
     : `${verdict} after ${event}${caveat}`;

@@ -1,4 +1,5 @@
 import type { OutageWords } from '../model/machines/outage';
+import { formatGap } from './describeGaps';
 import type { DrillMeasurement } from './measurement';
 import type { MeasuredWrites } from './rowWriter';
 import { partsOf, type Availability, type Span } from './samples';
@@ -20,6 +21,7 @@ interface Lane {
   readonly label: string;
   /** When it did not work, in milliseconds since the epoch. */
   readonly gaps: readonly Span[];
+  readonly slow?: readonly Span[];
   readonly unmeasured?: readonly Span[];
   readonly note: string;
 }
@@ -69,11 +71,12 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
     `<rect width="${WIDTH}" height="${height}" rx="6" fill="#ffffff"/>`,
     `<rect x="${x(offAt)}" y="28" width="${(x(onAt) - x(offAt)).toFixed(1)}" height="${height - 56}" fill="#e3e6ea"/>`,
     text(x(offAt) + 4, 20, `${facts.nodes.join(' and ')} off for ${offFor}`, ' font-weight="600"'),
-    ...lanes.flatMap(({ label, gaps, unmeasured = [], note }, i) => {
+    ...lanes.flatMap(({ label, gaps, slow = [], unmeasured = [], note }, i) => {
       const y = TOP + i * LANE;
       return [
         text(12, y + 10, shorten(label)),
         bar(startedAt, endedAt, y, '#2da44e'),
+        ...slow.map(({ from, to }) => bar(from, to, y, '#d4a72c')),
         ...gaps.map(({ from, to }) => bar(from, to, y, '#cf222e')),
         ...unmeasured
           .filter(({ from, to }) => to > startedAt && from < endedAt)
@@ -81,7 +84,7 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
         text(WIDTH - RIGHT + 8, y + 10, note),
       ];
     }),
-    text(12, foot, 'Red: no answer'),
+    text(12, foot, 'Red: failed, yellow: slow'),
     text(x(offAt), foot, words.stop, ' text-anchor="middle"'),
     text(x(onAt), foot, words.start, ' text-anchor="middle"'),
     text(WIDTH - RIGHT + 8, foot, formatDuration(endedAt - offAt)),
@@ -91,9 +94,13 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
 
 function laneOfWrites(label: string, writes: MeasuredWrites | undefined): Lane[] {
   if (writes === undefined) return [];
-  const { report, gaps, unmeasured } = writes;
-  const seconds = report.secondsWithoutWrites;
-  return [{ label, gaps, unmeasured, note: seconds === 0 ? 'no failure' : `failed for ${seconds} s` }];
+  const gaps = writes.gaps.filter(({ hasFailed }) => hasFailed);
+  const slow = writes.gaps.filter(({ hasFailed }) => !hasFailed);
+  const total = (spans: readonly Span[]): string =>
+    formatGap(spans.reduce((sum, { from, to }) => sum + to - from, 0) / 1000);
+  const note =
+    gaps.length > 0 ? `failed for ${total(gaps)}` : slow.length > 0 ? `slow for ${total(slow)}` : 'no failure';
+  return [{ label, gaps, slow, unmeasured: writes.unmeasured, note }];
 }
 
 function describeFailures({ sent, failed, before }: Availability): string {

@@ -105,7 +105,7 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     assert.equal(report.data?.replicatedPercent, 100);
     assert.match(
       report.markdown,
-      /^# Fault drill on .*\n\n_Simulated time.*\n\n\*\*(Visitors got no answer from )?shop /,
+      /^# Fault drill on .*\n\n_Simulated time.*\n\n\*\*(Visitors got (an error or )?no answer from )?shop /,
     );
     const actions = listAt(await callPractice('/practice/ledger'), 'delays').filter(
       (delay) => at(delay, 'kind') === 'action' && nodes.includes(String(at(delay, 'subject'))),

@@ -97,7 +97,9 @@ describe('The report of a fault drill', () => {
       }));
       const placement = { ...measured.placement, before: processes };
 
-      assert.match(createReport({ ...measured, placement }, 'deis', SPEC).markdown, words);
+      const { markdown, summary } = createReport({ ...measured, placement }, 'deis', SPEC);
+      assert.match(markdown, words);
+      assert.match(summary, got === 502 ? /^Visitors got an error or no answer / : /^Visitors got no answer /);
     });
 
   for (const [store, label] of [
@@ -127,6 +129,11 @@ describe('The report of a fault drill', () => {
       assert.match(markdown, /^- Beginning at the power-off, writes failed for 28 s\.$/m);
       assert.match(markdown, /^- Beginning 5 s after the power-on, writes were slow for 2 s, but none failed\.$/m);
       assert.match(markdown, /nodes that are starting can slow down the writes/);
+      const timeline = Buffer.from(/base64,([^)]+)/.exec(markdown)?.[1] ?? '', 'base64').toString();
+      assert.match(
+        timeline,
+        />Writes to [^<]+<\/text><rect [^>]+><rect [^>]+#d4a72c"\/><rect [^>]+><[^>]+>failed for 28 s</,
+      );
     }
     const { summary } = createReport({ ...measure(probe(() => true)), database: writes }, 'deis', SPEC);
     assert.match(summary, /took no writes for 31 seconds in 2 separate gaps, and lost 0 of 9 rows/);

@@ -4,6 +4,7 @@ import { chooseRedis } from './redisWriter';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { ClusterError, invalidInput } from '../model/errors';
 import { failureTolerance } from '../model/quorum';
+import { GUIDE_STEPS, nextStepOf } from '../model/cluster/guideSteps';
 import type { PowerOffForecast } from '../model/cluster/requests';
 import { nodesWithRouter } from '../model/cluster/router';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
@@ -184,10 +185,13 @@ function ensurePossible(cluster: ClusterSnapshot): void {
     });
   }
   if (nodesWithRouter(cluster).length === 0) {
-    throw new ClusterError(
-      `No router runs on ${cluster.name}, so there is nothing to test. Run Start Platform first.`,
-      { code: 'unitFailed', remedy: 'startPlatform' },
-    );
+    const next = nextStepOf(cluster)?.id ?? 'start';
+    // Opening the ports starts no router.
+    const { title, remedy } = GUIDE_STEPS[next === 'openPorts' ? 'start' : next];
+    throw new ClusterError(`No router runs on ${cluster.name}, so there is nothing to test. Run ${title} first.`, {
+      code: 'unitFailed',
+      remedy,
+    });
   }
 }
 

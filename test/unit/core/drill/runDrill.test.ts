@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { prepareDrill } from '../../../../src/core/drill/prepareDrill';
 import { DrillRecords } from '../../../../src/core/drill/recordDrill';
 import { isCancelledByDestroy } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
@@ -53,6 +54,17 @@ describe('A fault drill', () => {
 
     assert.deepEqual([[...seen].toSorted(), nodesOff()], [request.nodes, []]);
     assert.deepEqual(report.notBack, []);
+  });
+
+  it('A fault drill without a router names the next step of a step-by-step setup', async () => {
+    const [cluster = assert.fail()] = operator.snapshots();
+    for (const [step, message, remedy] of [
+      ['swap', /Run Register swapon\.service first/, 'registerSwap'],
+      ['openPorts', /Run Start Platform first/, 'startPlatform'],
+    ] as const) {
+      const guideSteps = [{ id: step, command: '', explanation: '', isDone: false }];
+      await assert.rejects(prepareDrill({} as never, { ...cluster, units: [], guideSteps }, {}), { message, remedy });
+    }
   });
 
   it('A fault drill on a name that does not resolve says so first, and still measures the routers', async () => {

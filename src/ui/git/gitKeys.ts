@@ -88,12 +88,15 @@ export const changeGitKeyRight: Command = async (services, call) => {
     git.setRight(cluster.id, fingerprint, right.mayOperate, signal, right.apps),
   );
   if (call.by === 'program') return { keys };
+  // A limit that this window had not seen yet has stayed.
+  const { apps } = keys.find((key) => key.fingerprint === fingerprint) ?? right;
+  const reach = describeReach(cluster, { apps });
   if (!mayOperate) {
-    tell(call, `The key can only push to ${describeReach(cluster, right)}.`);
+    tell(call, `The key can only push${apps ? '' : ','} to ${reach}.`);
     return undefined;
   }
   const alias = await withProgress('Finding the address', ({ signal }) => git.readAlias(cluster.id, signal));
-  void offerCopies(`The key can push to ${describeReach(cluster, right)}.${note}`, copyOfAlias(alias));
+  void offerCopies(`The key can push to ${reach}.${note}`, copyOfAlias(alias));
   return undefined;
 };
 

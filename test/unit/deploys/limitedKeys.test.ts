@@ -127,8 +127,12 @@ describe('A key for some apps', () => {
     const shown = await computer.run(changeGitKeyRight, row, answering('Push to some', 'shop-api'));
     assert.equal(shown[0]?.choices[0], 'Push to some apps…');
     assert.match(textOf(shown), /can only push to shop-api on one/);
-    await computer.run(changeGitKeyRight, row, answering('Only push'));
+    assert.match(textOf(await computer.run(changeGitKeyRight, row, answering('Only push'))), /to every app on one/);
     assert.deepEqual(right(), [[false, undefined]]);
+
+    const answers = ['Push to some apps…', undefined, 'shop'];
+    await computer.run(changeGitKeyRight, row, () => answers.shift());
+    assert.deepEqual(right(), [[false, ['shop']]], 'The list comes again if no app is checked.');
   });
 
   it('loses its open commands when it loses their app', async (t) => {

@@ -54,8 +54,8 @@ export async function askAboutDraft(
     ...fitIntoDialog(changes),
     ...(changes.length > 0 ? [''] : []),
     maySave
-      ? `The plan is saved as ${APP_FILE}. To change something first, choose "${EDIT}".`
-      : `The plan is not saved, because ${APP_FILE} would also apply to another app from this folder.`,
+      ? `The plan will be saved as ${APP_FILE}. To change something first, choose "${EDIT}".`
+      : `The plan will not be saved, because ${APP_FILE} would also apply to another app from this folder.`,
   ];
   const ask = () =>
     proposal === undefined

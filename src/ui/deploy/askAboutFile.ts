@@ -74,7 +74,7 @@ function findProblem({ values }: OwnChoice): string | undefined {
   return problem && `${source ?? ''} can't be sent as it is. ${problem}`;
 }
 
-function describeOffer(button: string, choice: OwnChoice): string {
+function describeOffer(button: string, choice: OwnChoice, { changes }: FileProposal): string {
   const { values } = choice;
   const problem = findProblem(choice);
   if (problem !== undefined) return `"${button}" deploys nothing yet, because ${problem}`;
@@ -84,8 +84,14 @@ function describeOffer(button: string, choice: OwnChoice): string {
     ),
   );
   const doubtful = values.filter(({ name, value, withheld }) => !withheld && choosesDevelopment(name, value));
+  const generated = changes.filter(({ kind, difference }) => kind === 'secret' && difference?.text === 'generate');
+  const replacing = values.filter(
+    ({ app, name, withheld }) =>
+      !withheld && generated.some((each) => each.app === app && each.difference?.name === name),
+  );
   return [
     `"${button}" ${sent ? `also sends ${sent}` : 'sends no value as it is'}.`,
+    replacing.length > 0 && `It then does not generate ${joinNames([...new Set(replacing.map(({ name }) => name))])}.`,
     doubtful.length > 0 &&
       `Warning: the app may run in development mode because of ${joinNames(doubtful.map(({ name }) => name))}.`,
     examples && `It asks you for these, which are only examples: ${examples}.`,
@@ -146,7 +152,7 @@ export async function askToApply<Other extends string>(
     ...(canKeep
       ? ['', `"${KEEP}" applies the rest of the file. "${apply}" also replaces what was set in the cluster.`]
       : []),
-    ...[...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice)]),
+    ...[...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice, proposal)]),
   ];
   const answer = await show((shown) =>
     showInfo(question, { modal: true, detail: [...shown, ...offer].join('\n') }, ...buttons),

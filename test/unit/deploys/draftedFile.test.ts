@@ -111,7 +111,7 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
     const shown = await computer.deployFromRow('staging', answering('Deploy', 'Deploy as Staging Copy'));
     await computer.deployAsProgram('shop');
 
-    assert.match(textOf(shown, 'dialog'), /The plan is not saved/);
+    assert.match(textOf(shown, 'dialog'), /The plan will not be saved/);
     assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
     assert.equal((await computer.readConfig('shop'))['MODE'], 'live');
   });

@@ -166,3 +166,13 @@ describe('The values that a deis.jsonc asks for', () => {
       assert.ok(read().includes(line), `${line} in ${read()}`);
   });
 });
+
+it('A secret for the data of an outside database is taken from .env, and the dialog says so', async (t) => {
+  const files = {
+    ...fileWith({ DATABASE_URL: ASK, JWT_SECRET: { generate: true } }),
+    '.env': 'DATABASE_URL=postgres://db.example.com/shop\nJWT_SECRET=k3Jq8vLp0wXz7RtY',
+  };
+  const { shown, values } = await deploy(t, files, answering('with .env'));
+  assert.match(textOf(shown, 'dialog'), /Generate JWT_SECRET[^]*from \.env\. It then does not generate JWT_SECRET\./);
+  assert.equal(values['JWT_SECRET'], 'k3Jq8vLp0wXz7RtY');
+});

@@ -120,11 +120,15 @@ export function withRedisForecast(
     };
   }
   const moving = all.filter(({ primary = '' }) => leaving.includes(primary));
+  const names = joinNames(moving.map(({ app }) => app));
+  const loss =
+    moving.length === 1
+      ? `The Redis of ${names} loses its primary, so its`
+      : `The Redis instances of ${names} lose their primaries, so their`;
   const sentences = [
     forecast.sentence,
     spare < forecast.remainingTolerance && `${fact}, and can spare ${spare === 0 ? 'none' : `only ${spare}`} of them.`,
-    moving.length > 0 &&
-      `The Redis of ${joinNames(moving.map(({ app }) => app))} loses its primary, so its commands fail for up to 45 seconds.`,
+    moving.length > 0 && `${loss} commands fail for up to 45 seconds.`,
     moving.some(({ isCache }) => isCache) && 'A cache may lose its last writes.',
   ];
   const remainingTolerance = Math.min(forecast.remainingTolerance, spare);

@@ -50,7 +50,7 @@ export function describeAppSettings(settings: AppSettings, publicPaths: readonly
       name: 'healthCheck',
       label: 'Health check',
       description: healthCheck === 'image' ? 'from the image' : healthCheck,
-      detail: 'A web process receives requests once it passes the check, and is replaced if it fails later.',
+      detail: 'A web process gets requests once it passes, and is replaced if it fails later.',
     },
     {
       name: 'buildValues',

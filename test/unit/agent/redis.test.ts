@@ -134,6 +134,8 @@ describe('Redis in the rest of the cluster', () => {
     const forecast = (isCache: boolean) => withRedisForecast(votes, [at(1)], [{ ...redis, copies: members, isCache }]);
     assert.match(forecast(true).sentence, /may lose its last writes\.$/);
     assert.match(forecast(false).sentence, /45 seconds\.$/);
+    const two = ['cafe', 'staging'].map((app) => ({ ...redis, app, copies: members }));
+    assert.match(withRedisForecast(votes, [at(1)], two).sentence, /cafe, staging lose their primaries, so their/);
   });
 
   it('takes twice its limit and a little more from the apps', () => {

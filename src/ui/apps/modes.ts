@@ -150,7 +150,8 @@ async function offerLinks({ context }: Services, { cluster }: FoundApp, changed:
     `Closed ${joinNames(apps)} for maintenance, and paused the jobs and workers.`,
     ...buttons,
   );
-  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText(links.join('\n'));
+  const all = new Set([...links, ...changed.links.map(({ url }) => url)]);
+  if (chosen === 'Copy Link') await vscode.env.clipboard.writeText([...all].join('\n'));
   if (chosen !== 'Open as Owner') return;
   // Each app may have a domain of its own, and so needs its own cookie. The chosen app comes last, so that it ends up in front.
   for (const link of links.toReversed())

@@ -44,11 +44,11 @@ export async function askAboutDraft(
   cluster: ClusterSnapshot | undefined,
   canRename: boolean,
 ): Promise<DraftAnswer | undefined> {
-  const { app, folder, subfolders, proposal, refusals, maySave, hasFile } = proposed;
+  const { app, folder, subfolders, proposal, refusals, maySave, mayEdit } = proposed;
   const { rules } = (await services.operator.get()).plans;
   const changes = proposal === undefined ? [] : listChanges(proposal, proposed.fromProcfile);
   const problems = listProblems(proposed);
-  const others = [...(hasFile ? [] : [EDIT]), ...(canRename && proposal ? [RENAME] : []), ASK_AGENT];
+  const others = [...(mayEdit ? [EDIT] : []), ...(canRename && proposal ? [RENAME] : []), ASK_AGENT];
   const lines = [
     ...problems.flatMap((text) => [text, '']),
     ...fitIntoDialog(changes),

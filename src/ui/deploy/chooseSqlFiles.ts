@@ -90,13 +90,7 @@ async function dismissSome(app: string, offer: SqlOffer): Promise<SqlAnswer | un
   );
   if (chosen === undefined) return undefined;
   const dismiss = chosen.map(({ label }) => label);
-  const stays = (file: string): boolean => !dismiss.includes(file);
-  const rest = await askAboutAdded(app, {
-    ...offer,
-    files: offer.files.filter(stays),
-    added: offer.added.filter(stays),
-    doubtful: offer.doubtful.filter(({ file }) => stays(file)),
-  });
+  const rest = await askAboutAdded(app, offer.without(dismiss));
   return rest && { apply: rest.apply, dismiss: [...dismiss, ...rest.dismiss] };
 }
 

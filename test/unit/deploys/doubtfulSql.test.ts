@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { LEFT_TO_CI } from '../../form';
-import { ALL, ALL, textOf, type Files, type User } from './computer';
+import { ALL, textOf, type Files, type User } from './computer';
 import { askedAboutSql, deployWithSql, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
 const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int);' };

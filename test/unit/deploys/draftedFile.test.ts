@@ -112,6 +112,7 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
     await computer.deployAsProgram('shop');
 
     assert.match(textOf(shown, 'dialog'), /The plan will not be saved/);
+    assert.ok(shown.every(({ choices }) => !choices.includes('Edit as File')));
     assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
     assert.equal((await computer.readConfig('shop'))['MODE'], 'live');
   });

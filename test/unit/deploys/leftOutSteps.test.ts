@@ -84,10 +84,9 @@ describe('A step that waits for a left-out file', () => {
 
   it('is listed in its order, and runs after only that file is dismissed', async (t) => {
     const { applied, deploy } = await withWaiting(t);
-    const shown = await deploy('Dismiss', 'copy.sql', 'Deploy Without');
+    const shown = await deploy('Dismiss', 'copy.sql', APPLY);
     const list = shown.find(({ kind }) => kind === 'list');
     assert.match(list?.choices.join() ?? '', /002_drop.*003_orders.*copy/);
-    await deploy(APPLY);
     assert.deepEqual(applied, ['002_drop.sql', '003_orders.sql']);
   });
 });

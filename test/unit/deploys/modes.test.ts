@@ -153,7 +153,7 @@ describe('Maintenance', () => {
     assert.match(JSON.stringify(modes?.['ownerLinks']), /:20000\/\.well-known\/deis-open\?key=\w{32}"/);
   });
 
-  it("gives a user the link at the app's usual name, because an added domain may lead elsewhere", async (t) => {
+  it("gives a user the link at the app's usual name first, because an added domain may lead elsewhere", async (t) => {
     const { computer, deis, set } = await start(t, { isDeployed: false });
     await deis('domains:add cafe.example');
     t.mock.method(computer.core.apps.addresses, 'findLocal', async () => undefined);
@@ -163,8 +163,8 @@ describe('Maintenance', () => {
     await set({ primaryDomain: 'cafe.example' });
     await computer.run(appSettings, row, answering("owner's link", 'Copy Link'));
     assert.deepEqual(
-      mock.calls.map(({ arguments: [text] }) => text.replace(/\/\.well-known\S+$/, '')),
-      [`http://shop.${DOMAIN}`, 'http://cafe.example'],
+      mock.calls.map(({ arguments: [text] }) => text.replaceAll(/\/\.well-known\S+/g, '')),
+      [`http://shop.${DOMAIN}\nhttp://cafe.example`, 'http://cafe.example'],
     );
   });
 

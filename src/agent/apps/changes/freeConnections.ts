@@ -112,7 +112,7 @@ export async function rollOutWithConnections(
       if (what === 'restart' && !lacksConnection(error.lines ?? [])) throw giveUp(error);
       stream.send({
         event: 'warning',
-        text: 'The spare connections were not enough. So old processes stop until there is room, and the site may pause.',
+        text: 'A new process has failed with the spare connections too. So old processes stop until there is room, and the site may pause.',
       });
     }
   }

@@ -23,14 +23,12 @@ export async function rollOutWithSpareLogin(
   agent: Agent,
   stream: Stream,
   wanted: RollOut,
+  notice = `${wanted.app.name} has taken all its database connections. So its processes are replaced twice, first by some that share a few spare ones. Look for a leak, or make the pools smaller.`,
 ): Promise<AppRecord | undefined> {
   const { old, app } = wanted;
   const logins = await withLogins(app);
   if (logins === app) return undefined;
-  stream.send({
-    event: 'warning',
-    text: `${app.name} has taken all its database connections. So its processes are replaced twice, first by some that share a few spare ones. Look for a leak, or make the pools smaller.`,
-  });
+  stream.send({ event: 'warning', text: notice });
   // Swarm would restart the processes of the first try with the spare login too, and they would use it up.
   await patiently(async () => {
     await wanted.checkLock();
@@ -52,7 +50,10 @@ export async function returnWorkers(agent: Agent, stream: Stream, wanted: RollOu
   const { old } = wanted;
   if (serviceTargets(old).every(({ type }) => type === 'web')) return;
   try {
-    await rollOutWithSpareLogin(agent, stream, { ...wanted, app: old, data: await readRelease(old.releases[0]) });
+    const back = { ...wanted, app: old, data: await readRelease(old.releases[0]) };
+    const notice =
+      'The change has failed. All processes of the last release start anew, so that its workers get their connections back.';
+    await rollOutWithSpareLogin(agent, stream, back, notice);
   } catch (error) {
     // The error of the change says which processes have not returned.
     log(`${old.name} could not return through its spare login: ${messageOf(error)}`);

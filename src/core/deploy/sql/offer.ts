@@ -81,5 +81,7 @@ export function offerSql(tables: Tables, found: OpenSqlFiles): SqlOffer {
     withoutText: notes.flatMap(({ file, doubt }) => (doubt === 'tooLarge' || doubt === 'missing' ? file : [])),
     ...listEffects(textsOf(tables, [...unknown, ...added])),
     advice: describeEntries(notes.filter(({ file }) => lacking.has(file))),
+    without: (dismissed) =>
+      offerSql(tables, { ...found, added: found.added.filter((file) => !dismissed.includes(file)) }),
   };
 }

@@ -78,6 +78,8 @@ export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
   readonly risky: SqlEffect[];
   readonly blocking: SqlEffect[];
   readonly advice: string | undefined;
+  /** The offer that is left once these files are dismissed. */
+  without(dismissed: readonly string[]): SqlOffer;
 }
 
 /** What the user has decided about them. A file that is in neither list stays open. */

@@ -182,7 +182,7 @@ export async function compareDraft(
     drafted,
     warnings,
     maySave,
-    hasFile,
+    mayEdit: !hasFile,
   };
   const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
   if (typeof compared !== 'object') {
@@ -204,7 +204,7 @@ export async function compareDraft(
     : undefined;
   return {
     ...common,
-    maySave: maySave && original === undefined,
+    ...(original !== undefined && { maySave: false, mayEdit: false }),
     refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
     proposal: { ...proposal, ownValues: await withProblems(folders, source.folder, proposal.ownValues) },
     fromProcfile: await readWarnings(folders, compared),

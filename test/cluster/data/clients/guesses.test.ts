@@ -50,7 +50,7 @@ it('A guess exposes nothing and runs nothing', { timeout: 15 * MINUTE }, async (
     assert.equal(await visit(`${address}/cgi-bin/users`), '200 all users');
     assert.match(await visit(`${address}/api/users`), /^404 /);
     assert.match(await visit(`${address}/api/users`, 'staff-api.localhost'), /^404 /);
-    assert.match(warnings.join('\n'), /staff-api stays private/);
+    assert.match(warnings.join('\n'), /The API stays private/);
   });
 
   await step('a script that takes its host from a file is not started', async () => {

@@ -136,6 +136,13 @@ describe('An app whose pools leave no room for new processes', () => {
     assert.equal(shop.swarm.fewestServing, 3);
   });
 
+  it('keeps its processes while Swarm restarts new ones that crash without a cause', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 2 });
+    shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? '' : undefined });
+    await assert.rejects(shop.set(), /exited with code 1/);
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
   it('stops nothing for one more process', async (t) => {
     const shop = await withShop(t, GREEDY);
     await assert.rejects(shop.scaleTo({ web: 4 }), /exited with code 1/);

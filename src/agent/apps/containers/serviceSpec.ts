@@ -134,7 +134,9 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
       // In a crash loop no successor gets healthy, and Swarm would go on restarting both it and its predecessor.
       Order: restartSeconds > RESTART_SECONDS ? 'stop-first' : 'start-first',
       FailureAction: 'continue',
-      Monitor: SECONDS,
+      // Once an update has ended, Swarm may begin it anew, and then stops each old process whose successor only exists, even if that crashes.
+      // So the update must outlast the change.
+      Monitor: 3_600 * SECONDS,
       ...(target.stopsOne === true && STOP_ONE),
     },
     TaskTemplate: {

@@ -1,4 +1,5 @@
 /** Swarm's rolling updates, with processes that take time to start and to stop, and hold database connections meanwhile. */
+import assert from 'node:assert/strict';
 import { SPARE_CONNECTIONS, SPARE_PREFIX } from '../../../../src/agent/apps/values/spareLogin';
 import { LABEL } from '../../../../src/agent/docker/containers';
 import { repeat } from '../../../../src/agent/system/timing';
@@ -39,6 +40,13 @@ interface UpdateConfig {
   readonly Parallelism: number;
   readonly Order: string;
   readonly Delay?: number;
+  readonly Monitor: number;
+}
+interface Update {
+  readonly index: number;
+  readonly slots: number[];
+  readonly workers: { task?: Process; at: number }[];
+  busyAt: number;
 }
 type Service = FakeCluster['swarm']['services']['rows'][number];
 
@@ -55,7 +63,7 @@ export class FakeUpdater {
   /** The fewest web processes that have served at any moment. */
   fewestServing = Infinity;
   readonly #incidents: object[] = [];
-  readonly #updates = new Map<string, { index: number; slots: number[]; workers: { task?: Process; at: number }[] }>();
+  readonly #updates = new Map<string, Update>();
 
   constructor(private readonly cluster: FakeCluster) {
     const { swarm, nodes } = cluster;
@@ -139,19 +147,28 @@ export class FakeUpdater {
     this.fewestServing = Math.min(this.fewestServing, this.serving('web').length);
   }
 
-  /** Each write begins the update anew. A slot that has a current task already loses its others at once. */
+  /** Each write begins the update anew, and so does its end. A slot that has a current task already loses its others at once. */
   #update(service: Service): void {
-    const { Parallelism, Order, Delay = 0 } = service.Spec['UpdateConfig'] as UpdateConfig;
-    if (this.#updates.get(service.ID)?.index !== service.Version.Index) {
+    const { Parallelism, Order, Delay = 0, Monitor } = service.Spec['UpdateConfig'] as UpdateConfig;
+    const last = this.#updates.get(service.ID);
+    if (last?.index !== service.Version.Index || Date.now() - last.busyAt >= Monitor / 1e6) {
       const all = Array.from({ length: service.Spec.Mode.Replicated.Replicas }, (_, index) => index + 1);
       for (const slot of all) if (this.#inSlot(service, slot).length === 0) this.#add(service, slot, Date.now());
       const slots = all.filter((slot) =>
         this.#inSlot(service, slot).some((each, at) => at > 0 || !isCurrent(each, service)),
       );
       const workers = Array.from({ length: Parallelism }, () => ({ at: 0 }));
-      this.#updates.set(service.ID, { index: service.Version.Index, slots: slots.reverse(), workers });
+      this.#updates.set(service.ID, {
+        index: service.Version.Index,
+        slots: slots.reverse(),
+        workers,
+        busyAt: Date.now(),
+      });
     }
-    const { slots = [], workers = [] } = this.#updates.get(service.ID) ?? {};
+    const update = this.#updates.get(service.ID) ?? assert.fail();
+    const { slots, workers } = update;
+    if (slots.length > 0 || workers.some(({ task, at }) => task !== undefined || at > Date.now()))
+      update.busyAt = Date.now() + 1;
     for (const worker of workers) {
       const { task } = worker;
       if (task !== undefined) {

@@ -12,7 +12,7 @@ const PROGRAMS = {
 
 /** What a reader of the result has to know. */
 const PARTS = `Real: Debian 13 with its cloud kernel, cgroup v2, AppArmor, swap, cloud-init, Docker and HAProxy, in 512 MB or 1 GB.
-Stand-ins: Docker Hub and its images, apt's downloads, a disk that swaps faster than a droplet's, and without KVM an emulated processor.`;
+Stand-ins: Docker Hub and its images, apt's downloads, an emulated processor, and a disk that swaps faster than a droplet's.`;
 
 export async function runKernelTests(part, options) {
   const reason = process.arch === 'x64' ? whyNoMachines(PROGRAMS) : "the guest's disk is made on amd64 only";

@@ -1,7 +1,7 @@
 /** A droplet with a kernel of its own: a guest of QEMU on the two networks of the rig. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { clockOf } from '../../src/adapters/net/clock';
 import { createDialer } from '../../src/adapters/net/dialer';
@@ -25,13 +25,11 @@ export const PATIENCE_MS = 15 * 60_000;
 /** Each attempt takes the emulated processor for seconds. */
 export const patiently = <T>(attempt: () => Promise<T>): Promise<T> => eventually(attempt, PATIENCE_MS, 10_000);
 
-/** An emulated guest's clock counts instructions, one a nanosecond. So it is a slow core, and a busy host sets off none of its timeouts. */
+/** The guest's clock counts instructions, one a nanosecond. So it is a slow core, and a busy host sets off none of its timeouts. */
 const EMULATION = '-accel tcg,tb-size=1024 -cpu qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt -icount shift=0';
-/** A droplet is a guest of KVM too. The emulation takes many times as long, so it is only for a host without KVM. */
-const PROCESSOR = existsSync('/dev/kvm') ? '-accel kvm -cpu host' : EMULATION;
 /** Fixed addresses let QEMU reuse the code that it has translated. */
 const KERNEL_OPTIONS = 'root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off norandmaps nokaslr quiet';
-/** The host's clock runs ahead of an emulated guest's, so the SSH client waits this many times as long. */
+/** The host's clock runs ahead of the guest's, so the SSH client waits this many times as long. */
 const SLOWDOWN = 20;
 
 function startTimer(ms: number, run: () => void): { cancel(): void } {
@@ -59,7 +57,7 @@ export function startGuest(userData: string, memoryMb = 512) {
     return `-netdev tap,id=${name},ifname=${name},script=no,downscript=no -device virtio-net-pci,netdev=${name},mac=${mac},romfile=`;
   });
   const options = [
-    PROCESSOR,
+    EMULATION,
     `-m ${memoryMb} -display none -vga none -monitor none -serial file:console -device virtio-rng-pci`,
     '-drive file=disk,if=virtio,cache=unsafe -drive file=seed.iso,if=virtio,format=raw,readonly=on',
     ...cards,

@@ -15,7 +15,8 @@ import { textOf, type Shown, type User } from './computer';
 const agreeing: User = ({ kind, text, choices }) => {
   if (kind === 'input') return /port/i.test(text.split(' for ')[0] ?? '') ? '8080' : 'typed';
   if (kind !== 'list' && kind !== 'dialog') return undefined;
-  return choices.find((choice) => choice.includes(' with .env')) ?? choices[0];
+  // A SQL file that `init` does not cover is offered until it is dismissed.
+  return choices.find((choice) => choice.includes(' with .env') || choice === 'Dismiss') ?? choices[0];
 };
 
 const questionsIn = (shown: readonly Shown[]): string => textOf(shown, 'dialog', 'list', 'input');

@@ -20,6 +20,8 @@ export class ObservedCluster {
   /** The apps whose database has tables. Any SQL and any command of an app creates some. */
   readonly withTables = new Set<string>();
   readonly #ran = new Map<string, string[]>();
+  /** By database, its record of SQL files. */
+  readonly #sqlRecords = new Map<string, readonly string[]>();
   /** What the fakes don't keep. */
   readonly #noted: Fields = {};
 
@@ -98,8 +100,11 @@ export class ObservedCluster {
         const owner = this.memory.records.find(({ change }) => change?.container === id);
         this.#noteRun(owner?.name ?? 'no app', `"${Entrypoint.at(-1)}"`);
       }
-      const count = this.withTables.has(options.env?.['PGDATABASE'] ?? '') ? '1' : '0';
-      for (const node of nodes) node.program = { output: program.endsWith('psql') ? count : '', code: 0 };
+      const database = options.env?.['PGDATABASE'] ?? '';
+      const answer = words.join().includes('obj_description')
+        ? ['checksum', ...(this.#sqlRecords.get(database) ?? [])].join('\n')
+        : `${Number(this.withTables.has(database))}`;
+      for (const node of nodes) node.program = { output: program.endsWith('psql') ? answer : '', code: 0 };
       return fake(program, words, options);
     };
     Object.assign(childProcess, { spawn });
@@ -107,7 +112,8 @@ export class ObservedCluster {
   }
 
   #watchSql(): void {
-    const applySchema: Agent['applySchema'] = async ({ PGDATABASE }, files) => {
+    const applySchema: Agent['applySchema'] = async ({ PGDATABASE }, files, _signal, { record } = {}) => {
+      if (record !== undefined) this.#sqlRecords.set(PGDATABASE, record.lines);
       for (const file of new Set(files.map((each) => each.file))) this.#noteRun(PGDATABASE, `the SQL of ${file}`);
       return [];
     };

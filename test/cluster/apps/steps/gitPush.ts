@@ -36,7 +36,7 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     );
     const output = await git('push', remote, 'main');
     assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
-    assert.match(output, /would offer:[^]*- Sticky sessions, .* because the app uses streamlit \(requirements\.txt\)/);
+    assert.match(output, /would offer:[^]*- Turn sticky sessions on/);
     assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*uses streamlit, which needs sticky sessions/);
     assert.equal(/\*{3} (\w{40})/.exec(output)?.[1], (await git('rev-parse', 'HEAD')).slice(0, 40));
     assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
@@ -50,7 +50,8 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     const ssh = (...words: string[]) => run([...SSH, '-p', '2222', '-l', 'deis-git', node.address, ...words]);
     assert.match(await ssh('id'), /^Error: There is no command "id".*\nexit 1$/);
     assert.match(await ssh('apps'), /^Error: This key can only push.*\nexit 1$/);
-    assert.match(await ssh('-tt'), /PTY allocation request failed/);
+    assert.match(await ssh('-tt'), /^deis help [^]*exit 0$/);
+    assert.match(await ssh('-tt', 'console -a pushed'), /Error: This key can only push[^]*exit 1$/);
     assert.match(await ssh('-s', 'sftp'), /subsystem request failed/);
     assert.match(await ssh('-W', '127.0.0.1:80'), /administratively prohibited/);
     assert.match(await git('ls-remote', 'deis'), /This key can only push/);
@@ -96,6 +97,8 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
       await pushStale('-oforce'),
       /Warning: This push does not contain.*replaces v3[^]*Released v4[^]*exit 0$/,
     );
+    // The later pushes must have that commit.
+    assert.match(await git('merge', '--allow-unrelated-histories', '--no-edit', other), /exit 0$/);
   });
 
   await t.test('names a start script with Windows line endings, which runs once it is converted', async () => {

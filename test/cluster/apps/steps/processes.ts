@@ -62,7 +62,9 @@ export async function testProcesses(cluster: AppsCluster, t: TestContext): Promi
         stop.abort();
         await assert.rejects(following, { name: 'AbortError' });
       }
-      const isFromCluster = (line: string) => ['/', ...PROBED_PATHS].some((page) => line.endsWith(`GET ${page}`));
+      const isFromCluster = (line: string) =>
+        line.includes('[deis] The cluster itself') ||
+        ['/', ...PROBED_PATHS].some((page) => line.endsWith(`GET ${page}`));
       const texts = lines.filter((line) => !isFromCluster(line)).map((line) => line.replace(/^\S+Z (\w+)\.\d+/, '$1'));
       assert.deepEqual(texts, ['worker v1: working', 'web v1: GET /one', 'web v1: GET /two']);
       assert.match(await apps.readLogs(id, 'shop', 1, context.signal), /^\S+ web\.\d v1: GET \/two\n$/);

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Message } from '../../../../src/agent/cluster/alertsRecord';
-import type { DiskLoss } from '../../../../src/core/model/cluster/diskLoss';
+import { eraseOnOrder, type DiskLoss } from '../../../../src/core/model/cluster/diskLoss';
 import { isCancelled } from '../../../../src/core/model/errors';
 import { sumOfSteps } from '../../../../src/core/model/apps/traffic';
 import { startReceiver } from '../../../webhookReceiver';
@@ -67,10 +67,11 @@ export async function testSqlite(cluster: AppsCluster, t: TestContext): Promise<
   await t.test("a program's deploy needs an order, and ends the warning without a second alert", async () => {
     await assert.rejects(deploy(cluster, app, fixture('notes')), /notes\.store.*"eraseData": true/);
     await assertRowIsCopied();
-    const ordering = { ...context, erasesData: true };
-    const { release, warnings } = await deploy(cluster, app, fixture('notes'), ordering);
+    const warnings: string[] = [];
+    const ordering = { ...context, mayErase: eraseOnOrder(true, (text) => warnings.push(text)) };
+    const { release } = await deploy(cluster, app, fixture('notes'), ordering);
     assert.equal(release, 3);
-    assert.match(warnings?.join() ?? '', /^This deploy erases .* the SQLite database \/app\/notes\.store\.$/);
+    assert.match(warnings.join(), /^This deploy erases .* the SQLite database \/app\/notes\.store\.$/);
     await waitForWarnings(cluster, app, []);
     assert.equal(alerts().length, 1);
   });

@@ -20,6 +20,9 @@ export function drillSteps(servers: UserServers): Steps {
         const node = (await cluster.look()).nodes.find(({ name }) => name === primary);
         const server = lastNodes.find(({ privateAddress }) => privateAddress === node?.privateAddress) ?? assert.fail();
         const { boots } = server.machine;
+        // A failover needs the cluster's quorum, so it takes longer if Swarm's leader fails too.
+        const isLeader = (await server.sh('docker node inspect -f {{.ManagerStatus.Leader}} self')) === 'true';
+        const pauseSeconds = isLeader ? 45 : 30;
         await server.sh('docker run -d --init --name mine httpd');
         // The user's own containers on one of the servers have the same image.
         t.after(() => server.sh('docker rm -f mine; docker rmi httpd || true'));
@@ -56,8 +59,8 @@ export function drillSteps(servers: UserServers): Steps {
           t.diagnostic(JSON.stringify(redis));
           assert.notEqual(redis.primary, primary);
           assert.ok(redis.rowsAcknowledged > 0, 'No write was acknowledged.');
-          assert.ok(redis.secondsWithoutWrites <= 30, 'Writes paused for more than 30 s.');
-          assert.ok((redis.rowsLost ?? Infinity) <= 1, 'More than the last write was lost.');
+          assert.ok(redis.secondsWithoutWrites <= pauseSeconds, `Writes paused for more than ${pauseSeconds} s.`);
+          assert.equal(redis.rowsLost, 0, 'An acknowledged write was lost.');
           assert.equal(await valkeyCli(cluster, PRIVATE_APP, 'GET kept'), 'yes');
         });
       },

@@ -176,6 +176,16 @@ describe('A failed change whose processes have taken the connections', () => {
     assert.equal(shop.swarm.fewestServing, 3);
   });
 
+  it('is undone for the web processes, although an old one crashes once and the old worker does not return', async (t) => {
+    const shop = await withRejected(t, SMALL);
+    let webStarts = 0;
+    shop.swarm.behaviourOf = (version, type) => ({
+      ...SMALL,
+      error: version === 1 && (type === 'worker' || webStarts++ === 0) ? 'Error: no queue' : undefined,
+    });
+    await assert.rejects(shop.set(), /But one process of the failed change still serves/);
+  });
+
   it('is undone by the leader if it was cancelled', async (t) => {
     const shop = await withShop(t, SMALL);
     const { cluster, swarm } = shop;

@@ -90,9 +90,14 @@ async function waitForReturn(
     const blocked = await blockades.find(types);
     const target = types.find((each) => each.target.name === blocked)?.target;
     if (target !== undefined) await write(() => stopOneProcess(target, data));
-    const isIdle = rejected.length > 0 && types.every(({ own }) => own.every(({ state }) => state === 'running'));
-    if (idle.longerThan(IDLE_MS, isIdle ? [app.name] : []).length === 0) continue;
-    await write(() => applyServices(app, data));
+    // Each type is judged alone, so that a worker that keeps crashing does not hold up the web processes.
+    const idleTypes = types.flatMap(({ target: { type }, own }) =>
+      rejected.some((task) => task.type === type) && own.every(({ state }) => state === 'running') ? type : [],
+    );
+    const due = idle.longerThan(IDLE_MS, idleTypes);
+    if (due.length === 0) continue;
+    const scale = Object.fromEntries(Object.entries(app.scale).filter(([type]) => due.includes(type)));
+    await write(() => applyServices({ ...app, scale }, data));
     idle = new Durations();
   }
   return { left, short };

@@ -12,8 +12,8 @@ import { addUp } from './results.mjs';
 const FILE = '.ci/passed.txt';
 const HEADING = '# Written by scripts/test/passed.mjs: stage, version, commit, hash of the shipped code, outcome';
 const SHIPPED = ['src', 'practice/src', 'media', 'scripts/build', 'package.json', 'package-lock.json'];
-/** A change of these files during a run can change its outcome. */
-const TESTED = [...SHIPPED, 'test', 'practice/test', 'scripts'];
+/** A change of these files during a run can change its outcome. The manual's pictures can't, and a run may renew them. */
+const TESTED = [...SHIPPED, 'test', 'practice/test', 'scripts', ':!media/screenshots'];
 /** A larger change of the shipped code is more than a few mends, so earlier passes say too little about it. */
 const MAX_MENDED_LINES = 1000;
 /** So many commits of the shipped code are searched for the code that a stage has passed with. */

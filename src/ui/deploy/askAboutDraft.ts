@@ -37,6 +37,14 @@ function listProblems({ refusals, warnings }: ProposedDraft): string[] {
   return [...all.slice(0, MAX_PROBLEMS), ...(more > 0 ? [`The editor shows ${count(more, 'more problem')}.`] : [])];
 }
 
+function describeSaving({ maySave, firstCopy }: ProposedDraft): string {
+  if (maySave) return `The plan will be saved as ${APP_FILE}. To change something first, choose "${EDIT}".`;
+  const unsaved = `The plan will not be saved, because ${APP_FILE} would also apply to`;
+  return firstCopy === undefined
+    ? `${unsaved} another app from this folder.`
+    : `${unsaved} ${firstCopy}. To change something, run "Write ${APP_FILE}" on that app, and edit its file.`;
+}
+
 /** Undefined: cancelled. */
 export async function askAboutDraft(
   services: Services,
@@ -53,9 +61,7 @@ export async function askAboutDraft(
     ...problems.flatMap((text) => [text, '']),
     ...fitIntoDialog(changes),
     ...(changes.length > 0 ? [''] : []),
-    maySave
-      ? `The plan will be saved as ${APP_FILE}. To change something first, choose "${EDIT}".`
-      : `The plan will not be saved, because ${APP_FILE} would also apply to another app from this folder.`,
+    describeSaving(proposed),
   ];
   const ask = () =>
     proposal === undefined

@@ -1,4 +1,6 @@
 import type { DeployQuestions } from '../../core/deploy/flow/shared/caller';
+import { hasAbility } from '../../core/model/cluster/abilities';
+import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { cancelled } from '../../core/model/errors';
 import { lastDeploys } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
@@ -8,9 +10,19 @@ import { showInfo } from '../dialogs';
 const AS_COPY = 'Deploy as Staging Copy';
 const AS_PUBLIC = 'Deploy as Public Site';
 
+/** Only a healthy cluster can tell that the app is gone. */
+const mayRun = (cluster: ClusterSnapshot, app: string): boolean =>
+  hasAbility(cluster, 'databases') &&
+  (cluster.state !== 'healthy' || cluster.processes?.some((each) => each.app === app) === true);
+
 export const stagingQuestions = (services: Services): NonNullable<DeployQuestions['staging']> => ({
   usualAppOf: ({ id }, folder) =>
     lastDeploys(services).find((last) => last.folder === folder && last.clusterId === id)?.app,
+  appElsewhere: (here, folder) =>
+    lastDeploys(services).flatMap(({ app, clusterId, ...last }) => {
+      const cluster = last.folder === folder && last.isReleased ? services.operator.find(clusterId) : undefined;
+      return cluster && cluster.id !== here?.id && mayRun(cluster, app) ? `${app} on ${cluster.name}` : [];
+    })[0],
   async offer({ app }, original) {
     const detail = `A staging copy has a password, and its scheduled jobs and workers are paused. You can change both in App Settings. Its web processes run as usual, so they can still send mail.`;
     const question = `This folder already runs as ${original}. Protect ${app} as a staging copy?`;

@@ -106,6 +106,7 @@ it('A site has a staging copy, and closes for a night', { timeout: 1_200_000 }, 
         const copies = await deployAs('staging', {
           staging: {
             usualAppOf: () => 'shop',
+            appElsewhere: () => undefined,
             offer: async (_, original) => original === 'shop',
             showPassword: (_, shown) => (password = shown),
           },

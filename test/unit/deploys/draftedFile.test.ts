@@ -116,6 +116,26 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
     assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
     assert.equal((await computer.readConfig('shop'))['MODE'], 'live');
   });
+
+  for (const [what, processes, isSaved] of [
+    ['saves no file if the first copy runs on another cluster', [{ app: 'shop' }], false],
+    ['saves its file if the first copy on another cluster has been destroyed', [], true],
+  ] as const)
+    it(what, async (t) => {
+      const { computer } = await open(t, { Dockerfile, ...withValues('MODE: sandbox') });
+      const { folder, core } = computer;
+      computer.otherClusters.set('two', { ...core.snapshot(), id: 'two', name: 'production', processes });
+      computer.workspace.set('deploy.last', [
+        { kind: 'docker', folder, clusterId: 'two', app: 'shop', isReleased: true },
+      ]);
+      await core.apps.create(CLUSTER, 'staging', CONTEXT);
+
+      const shown = await computer.deployFromRow('staging', answering('Deploy'));
+
+      assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
+      assert.equal(await core.deploys.hasAppFile(folder), isSaved);
+      assert.equal(/would also apply to shop on production/.test(textOf(shown, 'dialog')), !isSaved);
+    });
 });
 
 describe('The subfolder of an app that the deis.jsonc above keeps private', () => {

@@ -1,6 +1,9 @@
 /** A cluster has each internal name only once, so a second copy of a site would call the first one by it. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { LEFT_TO_CI } from '../../form';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CODE, Dockerfile, fileOf, open } from './declaredSite';
@@ -34,22 +37,26 @@ describe('A second copy of a site with an internal name', () => {
     assert.equal(cluster.running('staging')?.env['API_URL'], 'http://staging-api.internal');
   });
 
-  it('is refused too if its file is drafted from Compose, and a user gets that file to correct', async (t) => {
+  it('is refused too if its file is drafted from Compose, and a user is led to the file of the first copy', async (t) => {
     const { cluster, computer, names } = await deployed(t, COMPOSE);
     assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
     assert.deepEqual(names(), ['shop', 'shop-api']);
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
     const clone = new Computer(t, cluster, COMPOSE);
 
-    const shown = await clone.deployFromRow('staging', ({ kind, choices }) =>
-      kind === 'dialog' ? choices[0] : undefined,
-    );
+    const shown = await clone.deployFromRow('staging', answering('Edit as File'));
 
-    assert.match(textOf(shown, 'dialog', 'document'), /has the internal name api/);
+    assert.match(textOf(shown, 'dialog'), /has the internal name api[^]*apply to shop.*Write deis\.jsonc/);
     assert.deepEqual(
       [cluster.running('staging'), await clone.core.deploys.hasAppFile(clone.folder)],
-      [undefined, true],
+      [undefined, false],
     );
+
+    await clone.call(writeAppFile, { app: 'shop', folder: clone.folder });
+    const file = readFileSync(path.join(clone.folder, 'deis.jsonc'), 'utf8');
+    clone.write({ 'deis.jsonc': file.replaceAll(/"internalName": "\w+",?/g, '') });
+    assert.equal(textOf(await clone.deployAsProgram('staging'), 'error'), '');
+    assert.ok(cluster.running('staging-api'));
   });
 
   it('is refused if a server depends on that service, and no value leads there', LEFT_TO_CI, async (t) => {

@@ -157,6 +157,14 @@ export const warningsOf = ({ warnings, questions }: FolderDraft) => [
   ...questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
 ];
 
+/** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so a program needs none. */
+async function findFirstCopy(flow: Flow, { cluster }: FolderRequest, app: string, { source, draft }: Drafted) {
+  const { staging } = flow.questions;
+  if (staging === undefined) return undefined;
+  const copy = { folder: source.folder, app, first: draft.apps[0]?.set, isDraft: true };
+  return (cluster && (await findOriginal(flow, cluster, copy))?.app) ?? staging.appElsewhere(cluster, source.folder);
+}
+
 export async function compareDraft(
   flow: Flow,
   request: FolderRequest,
@@ -173,7 +181,9 @@ export async function compareDraft(
   const { folders } = flow.parts.deps.deployTools;
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);
-  const maySave = !hasFile && !names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);
+  const firstCopy = hasFile ? undefined : await findFirstCopy(flow, request, app, drafted);
+  const mayEdit = !hasFile && firstCopy === undefined;
+  const maySave = mayEdit && !names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);
   const common = {
     app,
     folder: source.folder,
@@ -182,7 +192,8 @@ export async function compareDraft(
     drafted,
     warnings,
     maySave,
-    mayEdit: !hasFile,
+    mayEdit,
+    firstCopy,
   };
   const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
   if (typeof compared !== 'object') {
@@ -199,12 +210,8 @@ export async function compareDraft(
     ),
   );
   const proposal = withKnownValues(compared.proposal, sheets);
-  const original = flow.questions.hasUser
-    ? request.cluster && (await findOriginal(flow, request.cluster, compared))
-    : undefined;
   return {
     ...common,
-    ...(original !== undefined && { maySave: false, mayEdit: false }),
     refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
     proposal: { ...proposal, ownValues: await withProblems(folders, source.folder, proposal.ownValues) },
     fromProcfile: await readWarnings(folders, compared),

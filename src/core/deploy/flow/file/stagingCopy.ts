@@ -5,29 +5,30 @@ import { suggestAppName } from '../../../model/apps/appRules';
 import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import { describeOrigin } from '../../../model/deploys/origin';
 import { buildOf } from '../../file/appFile';
+import type { AppKeys } from '../../file/schema';
 import { hasCommit } from '../../source/appOfFolder';
 import type { Flow } from '../shared/flow';
 import type { ComparedFile } from './proposeFile';
 
+/** A site that has no release yet. */
+interface Copy {
+  readonly folder: string;
+  readonly app: string;
+  readonly first: AppKeys | undefined;
+  readonly isDraft?: boolean;
+}
+
 /** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
-export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile) {
-  const {
-    folder,
-    named,
-    top,
-    isDraft,
-    proposal,
-    running: { internalNames },
-  } = compared;
-  const hasOthers = [...internalNames.keys()].some((other) => named.every(({ name }) => name !== other));
-  if (proposal.isReleased || !hasOthers) return undefined;
+export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, copy: Copy) {
+  const { folder, first, isDraft } = copy;
   const { id } = cluster;
-  const build = named[0] && buildOf(named[0]);
+  const build = first && buildOf(first);
+  const top = await flow.parts.deps.deployTools.folders.placeInRepository(folder);
   const usual = flow.questions.staging?.usualAppOf(cluster, folder);
   const namesake = suggestAppName(flow.apps.rulesOf(id), path.basename(folder));
   return await flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
     const all = await flow.apps.list(id, context.signal);
-    const { password, areJobsOff } = all.find((each) => each.id === named[0]?.name)?.modes ?? {};
+    const { password, areJobsOff } = all.find((each) => each.id === copy.app)?.modes ?? {};
     const isCopyProtected = password !== undefined && areJobsOff === true;
     const released = all.filter(({ structure }) => Object.keys(structure).length > 0);
     const running = await Promise.all(
@@ -50,9 +51,10 @@ export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, compare
 /** Call it before anything is created. */
 export async function wantsStaging(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile): Promise<boolean> {
   const { staging } = flow.questions;
-  const { app, named } = compared;
-  if (staging === undefined || named[0]?.name !== app) return false;
-  const original = await findOriginal(flow, cluster, compared);
+  const { app, named, proposal } = compared;
+  const [first] = named;
+  if (staging === undefined || first?.name !== app || proposal.isReleased) return false;
+  const original = await findOriginal(flow, cluster, { ...compared, first });
   // A new try of a copy asks no more.
   return original?.isCopyProtected === false && (await staging.offer({ cluster, app }, original.app));
 }

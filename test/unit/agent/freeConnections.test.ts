@@ -252,6 +252,19 @@ describe('An app whose processes take every connection that becomes free', () =>
     assert.deepEqual([versions, fewestServing, hasSpareLogins], ['1,1,1', 2, false]);
   });
 
+  it('keeps the processes that it has if the new worker fails before any was replaced', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
+    await shop.leak('web');
+    const serving = () => ['web', 'worker'].flatMap((type) => shop.swarm.serving(type).map(({ ID }) => ID));
+    const before = serving();
+    shop.swarm.behaviourOf = (version, type) => ({
+      ...SMALL,
+      laterError: version === 2 && type === 'worker' ? 'Error: no license' : undefined,
+    });
+    await assert.rejects(shop.set(), /worker process exited/);
+    assert.deepEqual(serving(), before);
+  });
+
   it('says that the site may pause if the first pool takes the spare connections', async (t) => {
     const shop = await withShop(t, SPRING, { web: 1, worker: 1 });
     await shop.leak('web');
@@ -329,6 +342,32 @@ describe('An app that has leaked its connections', () => {
     ])
       assert.match(diagnoseRequest([line], app)?.advice ?? '', /connections.*deis ps:restart -a shop/, line);
     assert.equal(diagnoseRequest(['order 53300 is paid'], app), undefined);
+  });
+});
+
+describe("An app whose last release can't start again after a failed change", () => {
+  async function withRejectedProcesses(t: TestContext) {
+    const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
+    const errors: Record<string, string> = { 'web 1': 'Error: no such column', 'worker 2': 'Error: no queue' };
+    shop.swarm.behaviourOf = (version, type) => ({ ...SMALL, error: errors[`${type} ${version}`] });
+    shop.swarm.delayOf = (version, type) => (version === 2 && type === 'worker' ? 15_000 : 0);
+    await assert.rejects(shop.set(), /2 processes of the failed change still serve/);
+    shop.startLeader();
+    return shop;
+  }
+
+  it('is still served by the new processes after a month', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    shop.swarm.ageUpdates(30 * 86_400_000);
+    await shop.cluster.pass(30);
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
+  it('is still served by them when its worker is scaled', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    await shop.scaleTo({ worker: 2 });
+    await shop.cluster.pass(30);
+    assert.deepEqual([shop.swarm.fewestServing, shop.swarm.serving('worker').length], [2, 2]);
   });
 });
 

@@ -12,7 +12,7 @@ import type { Agent } from '../agent';
 import { withLogins } from '../containers/oneOff';
 import { applyServices, serviceTargets } from '../containers/services';
 import { withRestart } from '../releases/releases';
-import { rollOut, type RollOut } from './rollOut';
+import { countReady, rollOut, tasksOf, type RollOut } from './rollOut';
 import { RECOUNT_MS, waitForStopped } from './shortage';
 
 /**
@@ -42,14 +42,16 @@ export async function rollOutWithSpareLogin(
   // The nodes have yet to report that the last old process is stopping.
   await sleep(RECOUNT_MS, stream.signal);
   await waitForStopped(agent, stream, old);
-  return await rollOut(agent, stream, wanted);
+  return await rollOut(agent, stream, { ...wanted, running: spare });
 }
 
 /** After a failure. The workers were replaced first, and can't start again while an old web process has the connections. */
 export async function returnWorkers(agent: Agent, stream: Stream, wanted: RollOut): Promise<void> {
   const { old } = wanted;
-  if (serviceTargets(old).every(({ type }) => type === 'web')) return;
   try {
+    const workers = serviceTargets(old).filter(({ type }) => type !== 'web');
+    const { ready, total } = countReady(workers, await tasksOf(old));
+    if (ready === total) return;
     const back = { ...wanted, app: old, data: await readRelease(old.releases[0]) };
     const notice =
       'The change has failed. All processes of the last release start anew, so that its workers get their connections back.';

@@ -135,8 +135,8 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
       Order: restartSeconds > RESTART_SECONDS ? 'stop-first' : 'start-first',
       FailureAction: 'continue',
       // Once an update has ended, Swarm may begin it anew, and then stops each old process whose successor only exists, even if that crashes.
-      // So the update must outlast the change.
-      Monitor: 3_600 * SECONDS,
+      // So the update must outlast the change, and the return from a failed one, which never ends if the last release can't start again.
+      Monitor: 100 * 86_400 * SECONDS,
       ...(target.stopsOne === true && STOP_ONE),
     },
     TaskTemplate: {

@@ -134,15 +134,20 @@ export async function applyService(
   else await callDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });
 }
 
+/** Whether the service is right already, and a process of it waits for its successor. A write would stop that process at once. */
+async function awaitsSuccessor({ generation, count }: ServiceTarget, service: Service | undefined): Promise<boolean> {
+  if (service?.generation !== generation || service.count !== count) return false;
+  const own = (await listTasks({ service: [service.name] })).filter(({ isWanted }) => isWanted);
+  return own.length > count && own.some(({ state }) => state !== 'running');
+}
+
 /** Creates and updates the services that `app` asks for. */
 export async function applyServices(app: AppRecord, data: ReleaseData): Promise<void> {
   const services = await listServices(app.name);
-  for (const target of serviceTargets(app))
-    await applyService(
-      target,
-      data,
-      services.find(({ name }) => name === target.name),
-    );
+  for (const target of serviceTargets(app)) {
+    const service = services.find(({ name }) => name === target.name);
+    if (!(await awaitsSuccessor(target, service))) await applyService(target, data, service);
+  }
 }
 
 /** Stops one process that `target` does not ask for. Swarm starts its successor when it has ended, unless one is starting already. */

@@ -142,7 +142,7 @@ export class FakeCluster {
     );
   }
 
-  /** `line` matches the method and the path. */
+  /** `line` matches the method and the path. If several match, the latest counts. */
   intercept(line: RegExp, interceptor: Interceptor): void {
     this.#interceptors.set(line, interceptor);
   }
@@ -198,7 +198,7 @@ export class FakeCluster {
       if (target === OWN_REGISTRY) return reply(200, await node.registry.answer(call, body));
       if ('host' in target) return reply(200, await this.#askPeer(node, target, call));
       const send = () => structuredClone(this.#askDocker(node, call));
-      const [, interceptor] = [...this.#interceptors].find(([pattern]) => pattern.test(line)) ?? [];
+      const [, interceptor] = [...this.#interceptors].findLast(([pattern]) => pattern.test(line)) ?? [];
       return reply(200, await (interceptor === undefined ? send() : interceptor(send, node)));
     } catch (error) {
       if (error instanceof Refusal) return reply(error.status, { message: error.message });

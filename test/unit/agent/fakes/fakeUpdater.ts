@@ -60,6 +60,8 @@ const isCurrent = (task: Task, { Spec }: Service): boolean =>
 export class FakeUpdater {
   readonly processes: Process[] = [];
   behaviourOf: (version: number, type: string) => Behaviour = () => ({ needs: 1, pool: 10 });
+  /** By how many milliseconds a process starts later than usual. */
+  delayOf: (version: number, type: string) => number = () => 0;
   /** The fewest web processes that have served at any moment. */
   fewestServing = Infinity;
   readonly #incidents: object[] = [];
@@ -70,6 +72,12 @@ export class FakeUpdater {
     cluster.intercept(/^GET \/tasks/, (send) => {
       swarm.tasks = this.processes.filter((each) => isWanted(each) || Date.now() - (each.endsAt ?? 0) < 5_000);
       return send();
+    });
+    // Swarm acts on a write before the next one arrives.
+    cluster.intercept(/^POST \/services/, async (send) => {
+      const reply = await send();
+      this.#step();
+      return reply;
     });
     Object.defineProperty(nodes[0], 'report', { get: () => this.#report() });
     // psql prints how many connections of a login are free.
@@ -101,6 +109,11 @@ export class FakeUpdater {
       .join();
   }
 
+  /** As if Swarm had had nothing to update for so long. */
+  ageUpdates(ms: number): void {
+    for (const update of this.#updates.values()) update.busyAt -= ms;
+  }
+
   #heldWith(isSpare: boolean): number {
     const own = this.processes.filter((each) => isAlive(each) && hasSpareLogin(each) === isSpare);
     return own.reduce((sum, { held }) => sum + held, 0);
@@ -125,6 +138,7 @@ export class FakeUpdater {
     const Status = { State: 'ready', ContainerStatus: { ContainerID: ID, ExitCode: 0 } };
     const task = { ID, ServiceID, NodeID: `node-${(Slot % 3) + 1}`, Slot, Spec: Spec.TaskTemplate, Status };
     const process: Process = { ...task, DesiredState: 'running', startsAt, after, held: 0 };
+    process.startsAt += this.delayOf(Number(labelOf(process, LABEL.version)), labelOf(process, LABEL.type));
     this.processes.push(process);
     return process;
   }

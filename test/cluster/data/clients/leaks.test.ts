@@ -16,7 +16,10 @@ import { context } from '../../rig/window';
 import { aliasAt } from '../../terminal/shell';
 import { openEmptiedCluster } from '../cluster';
 
-/** It asks the database before it listens, and ends if that has the table `expired`. After a request for /leak, it takes every connection that becomes free. */
+/**
+ * It asks the database before it listens, and ends if that has the table `expired`. A web process of the edition `trial` ends
+ * too. After a request for /leak, it takes every connection that becomes free.
+ */
 const SERVER = `import { createServer } from 'node:http';
 import pg from 'pg';
 async function connect() {
@@ -26,6 +29,7 @@ async function connect() {
 }
 const first = await connect();
 if ((await first.query("SELECT to_regclass('expired') AS a")).rows[0].a) throw new Error('The license has expired');
+if (process.env.EDITION === 'trial' && process.argv[2] !== 'worker') throw new Error('The license has expired');
 await first.end();
 const server = createServer(async ({ url }, reply) => {
   try {
@@ -51,7 +55,7 @@ it('An app holds on to its database', { timeout: 15 * MINUTE }, async (story) =>
   await operator.databases.add(id, 'leaky', context);
   const files = {
     'package-lock.json': npm.lockOf(fixturePath('sql')),
-    Procfile: 'web: node server.js',
+    Procfile: 'web: node server.js\nworker: node server.js worker',
     'server.js': SERVER,
   };
   const { origin } = new URL(await deployWritten(cluster, 'leaky', { fixture: 'sql', files }));
@@ -68,6 +72,8 @@ it('An app holds on to its database', { timeout: 15 * MINUTE }, async (story) =>
     assert.equal(await visit(`${origin}/leak`), '200 OK');
     await showsInfo(/leaky uses (\d+) of its \1 database connections.*deis ps:restart -a leaky/);
   }
+
+  await deis('ps:scale', 'worker=0');
 
   await runSteps(story, {
     failed: {
@@ -97,6 +103,22 @@ it('An app holds on to its database', { timeout: 15 * MINUTE }, async (story) =>
         assert.deepEqual([...answers.keys()], ['200 OK']);
         assert.equal(await visit(`${origin}/orders`), '200 OK');
         assert.doesNotMatch(await deis('info'), /uses \d+ of its|still serve/);
+      },
+    },
+    worker: {
+      title: 'It leaks them beside a worker, and serves through a change that only its web processes fail',
+      async run(t) {
+        await deis('ps:scale', 'worker=1');
+        t.after(() => deis('ps:scale', 'worker=0'));
+        await leak();
+        const change = () => operator.apps.setConfig(id, 'leaky', { EDITION: 'trial' }, context);
+        const answers = await answersDuring(`${origin}/about`, () =>
+          assert.rejects(change(), { message: /^(?!.*But ).*remains the current/ }),
+        );
+        t.diagnostic(JSON.stringify([...answers]));
+        assert.deepEqual([...answers.keys()], ['200 OK']);
+        await showsInfo(/worker\.1 +v\d+ +up/);
+        assert.equal(await visit(`${origin}/orders`), '200 OK');
       },
     },
     scale: {

@@ -37,12 +37,12 @@ function listProblems({ refusals, warnings }: ProposedDraft): string[] {
   return [...all.slice(0, MAX_PROBLEMS), ...(more > 0 ? [`The editor shows ${count(more, 'more problem')}.`] : [])];
 }
 
-function describeSaving({ maySave, firstCopy }: ProposedDraft): string {
+function describeSaving({ maySave, mayEdit, firstCopy }: ProposedDraft): string {
   if (maySave) return `The plan will be saved as ${APP_FILE}. To change something first, choose "${EDIT}".`;
   const unsaved = `The plan will not be saved, because ${APP_FILE} would also apply to`;
-  return firstCopy === undefined
-    ? `${unsaved} another app from this folder.`
-    : `${unsaved} ${firstCopy}. To change something, run "Write ${APP_FILE}" on that app, and edit its file.`;
+  if (firstCopy === undefined) return `${unsaved} another app from this folder.`;
+  const anyway = mayEdit ? ` If that app no longer matters, choose "${EDIT}".` : '';
+  return `${unsaved} ${firstCopy}. To change something, run "Write ${APP_FILE}" on that app, and edit its file.${anyway}`;
 }
 
 /** Undefined: cancelled. */

@@ -32,6 +32,8 @@ export interface UserDeploy {
 interface Named {
   readonly app: string;
   readonly setsTarget?: boolean;
+  /** The folder's usual app runs on another cluster, so no name makes this one its target. */
+  readonly runsElsewhere?: boolean;
 }
 
 /**
@@ -116,7 +118,10 @@ function withPlan(
       return named?.app;
     },
     // The user may have changed the name in the plan.
-    setsTarget: (app) => named !== undefined && (named.setsTarget === true || (app !== named.app && !asksWhere)),
+    setsTarget: (app) =>
+      named !== undefined &&
+      named.runsElsewhere !== true &&
+      (named.setsTarget === true || (app !== named.app && !asksWhere)),
   };
 }
 
@@ -168,7 +173,8 @@ async function nameApp(
     (usual.clusterId === cluster?.id
       ? apps.includes(usual.app) || !usual.isReleased
       : services.operator.find(usual.clusterId) !== undefined);
-  return app === undefined ? undefined : { app, setsTarget: !asksWhere && !hasTarget };
+  const runsElsewhere = hasTarget && usual.isReleased && usual.clusterId !== cluster?.id;
+  return app === undefined ? undefined : { app, setsTarget: !asksWhere && !hasTarget, runsElsewhere };
 }
 
 /** The names of its apps, and whether git push is a choice. */

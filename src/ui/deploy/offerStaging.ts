@@ -2,7 +2,8 @@ import type { DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { cancelled } from '../../core/model/errors';
-import { lastDeploys } from '../apps/lastDeploys';
+import type { FolderSource } from '../../core/ports/apps';
+import { findLastDeploy, lastDeploys } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { showPassword } from '../calls/showPassword';
 import { showInfo } from '../dialogs';
@@ -10,18 +11,24 @@ import { showInfo } from '../dialogs';
 const AS_COPY = 'Deploy as Staging Copy';
 const AS_PUBLIC = 'Deploy as Public Site';
 
-/** Only a healthy cluster can tell that the app is gone. */
-const mayRun = (cluster: ClusterSnapshot, app: string): boolean =>
-  hasAbility(cluster, 'databases') &&
-  (cluster.state !== 'healthy' || cluster.processes?.some((each) => each.app === app) === true);
+/** The app that this window has deployed the source as, or else the one with the folder's name. */
+function findApp(services: Services, cluster: ClusterSnapshot, source: FolderSource, namesake: string | undefined) {
+  const runs = (app: string | undefined): boolean => cluster.processes?.some((each) => each.app === app) === true;
+  const last = findLastDeploy(services, source);
+  // Only a healthy cluster can tell that the app is gone.
+  if (last?.clusterId === cluster.id && last.isReleased && (cluster.state !== 'healthy' || runs(last.app)))
+    return last.app;
+  return runs(namesake) ? namesake : undefined;
+}
 
 export const stagingQuestions = (services: Services): NonNullable<DeployQuestions['staging']> => ({
   usualAppOf: ({ id }, folder) =>
     lastDeploys(services).find((last) => last.folder === folder && last.clusterId === id)?.app,
-  appElsewhere: (here, folder) =>
-    lastDeploys(services).flatMap(({ app, clusterId, ...last }) => {
-      const cluster = last.folder === folder && last.isReleased ? services.operator.find(clusterId) : undefined;
-      return cluster && cluster.id !== here?.id && mayRun(cluster, app) ? `${app} on ${cluster.name}` : [];
+  appElsewhere: (here, source, namesake) =>
+    services.operator.snapshots().flatMap((cluster) => {
+      const isOther = cluster.id !== here?.id && hasAbility(cluster, 'databases');
+      const app = isOther ? findApp(services, cluster, source, namesake) : undefined;
+      return app === undefined ? [] : `${app} on ${cluster.name}`;
     })[0],
   async offer({ app }, original) {
     const detail = `A staging copy has a password, and its scheduled jobs and workers are paused. You can change both in App Settings. Its web processes run as usual, so they can still send mail.`;

@@ -144,8 +144,8 @@ export class Computer {
   readonly folder = path.join(this.home, 'shop');
   readonly core: ReturnType<typeof createCore>;
   readonly workspace = new Map<string, unknown>();
-  /** The snapshots of further clusters that the window knows, by their ids. */
-  readonly otherClusters = new Map<string, object>();
+  /** The snapshots of further clusters that the window knows. */
+  readonly otherClusters: object[] = [];
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();
   /** False: a plan that its user confirms stays in memory, as that of a program does, so the app runs without deis.jsonc. */
@@ -179,8 +179,8 @@ export class Computer {
     this.#services = {
       operator: {
         get: async () => core,
-        find: (id: string) => this.otherClusters.get(id) ?? core.snapshot(),
-        snapshots: () => [core.snapshot()],
+        find: core.snapshot,
+        snapshots: () => [core.snapshot(), ...this.otherClusters],
         onDidChangeWatched: (listener: () => void) => {
           this.watchers.add(listener);
           return { dispose: () => this.watchers.delete(listener) };

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { deployApp } from '../../../src/ui/deploy/deploy';
+import { Target } from '../../../src/ui/target';
 import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CODE, fileOf, open } from './declaredSite';
 import { MemoryCluster } from './memoryCluster';
@@ -117,25 +119,42 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
     assert.equal((await computer.readConfig('shop'))['MODE'], 'live');
   });
 
-  for (const [what, processes, isSaved] of [
-    ['saves no file if the first copy runs on another cluster', [{ app: 'shop' }], false],
-    ['saves its file if the first copy on another cluster has been destroyed', [], true],
+  for (const [what, other, deployedAs, first] of [
+    ['that this window has deployed', { processes: [{ app: 'store' }] }, 'store', 'store'],
+    ['that has the name of the folder', { processes: [{ app: 'shop' }] }, undefined, 'shop'],
+    ['that does not answer', { state: 'unreachable' }, 'store', 'store'],
+    ['that has been destroyed', { processes: [{ app: 'blog' }] }, 'store', undefined],
   ] as const)
-    it(what, async (t) => {
+    it(`saves ${first ? 'no' : 'its'} file beside an app on another cluster ${what}`, async (t) => {
       const { computer } = await open(t, { Dockerfile, ...withValues('MODE: sandbox') });
       const { folder, core } = computer;
-      computer.otherClusters.set('two', { ...core.snapshot(), id: 'two', name: 'production', processes });
-      computer.workspace.set('deploy.last', [
-        { kind: 'docker', folder, clusterId: 'two', app: 'shop', isReleased: true },
-      ]);
+      computer.otherClusters.push({ ...core.snapshot(), id: 'two', name: 'production', ...other });
+      const last = { kind: 'docker', folder, clusterId: 'two', app: deployedAs, isReleased: true };
+      computer.workspace.set('deploy.last', deployedAs ? [last] : []);
       await core.apps.create(CLUSTER, 'staging', CONTEXT);
 
       const shown = await computer.deployFromRow('staging', answering('Deploy'));
 
       assert.equal((await computer.readConfig('staging'))['MODE'], 'sandbox');
-      assert.equal(await core.deploys.hasAppFile(folder), isSaved);
-      assert.equal(/would also apply to shop on production/.test(textOf(shown, 'dialog')), !isSaved);
+      assert.equal(await core.deploys.hasAppFile(folder), first === undefined);
+      assert.equal(/would also apply to (\w+) on production/.exec(textOf(shown, 'dialog'))?.[1], first);
+      assert.ok(shown.some(({ choices }) => choices.includes('Edit as File')));
     });
+
+  it('leaves the folder with its app on another cluster if it is renamed in the plan', async (t) => {
+    const { cluster, computer } = await open(t, { Dockerfile });
+    computer.otherClusters.push({ ...computer.core.snapshot(), id: 'two', processes: [{ app: 'shop' }] });
+    const usual = [{ kind: 'docker', folder: computer.folder, clusterId: 'two', app: 'shop', isReleased: true }];
+    computer.workspace.set('deploy.last', usual);
+    const user = answering('Change Name', 'staging', 'Deploy');
+
+    await computer.run(deployApp, new Target(CLUSTER), (shown) =>
+      shown.text.startsWith('What do you') ? shown.choices[0] : user(shown),
+    );
+
+    assert.ok(cluster.running('staging'));
+    assert.deepEqual(computer.workspace.get('deploy.last'), usual);
+  });
 });
 
 describe('The subfolder of an app that the deis.jsonc above keeps private', () => {

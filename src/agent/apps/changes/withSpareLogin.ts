@@ -50,7 +50,7 @@ export async function returnWorkers(agent: Agent, stream: Stream, wanted: RollOu
   const { old } = wanted;
   try {
     const workers = serviceTargets(old).filter(({ type }) => type !== 'web');
-    const { ready, total } = countReady(workers, await tasksOf(old));
+    const { ready, total } = countReady(workers, await patiently(() => tasksOf(old), stream.signal));
     if (ready === total) return;
     const back = { ...wanted, app: old, data: await readRelease(old.releases[0]) };
     const notice =

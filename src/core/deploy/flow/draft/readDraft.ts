@@ -1,5 +1,7 @@
 /** Drafts the deis.jsonc of a folder, and compares that draft with the cluster. It changes nothing. */
+import path from 'node:path';
 import { APP_FILE } from '../../../model/apps/appFile';
+import { suggestAppName } from '../../../model/apps/appRules';
 import { isDeployFailure } from '../../../model/deploys/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/apps/appSettings';
@@ -162,7 +164,10 @@ async function findFirstCopy(flow: Flow, { cluster }: FolderRequest, app: string
   const { staging } = flow.questions;
   if (staging === undefined) return undefined;
   const copy = { folder: source.folder, app, first: draft.apps[0]?.set, isDraft: true };
-  return (cluster && (await findOriginal(flow, cluster, copy))?.app) ?? staging.appElsewhere(cluster, source.folder);
+  const original = cluster && (await findOriginal(flow, cluster, copy));
+  if (original !== undefined) return { name: original.app, isHere: true };
+  const name = staging.appElsewhere(cluster, source, suggestAppName(flow.plans.rules, path.basename(source.folder)));
+  return name === undefined ? undefined : { name, isHere: false };
 }
 
 export async function compareDraft(
@@ -182,8 +187,10 @@ export async function compareDraft(
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);
   const firstCopy = hasFile ? undefined : await findFirstCopy(flow, request, app, drafted);
-  const mayEdit = !hasFile && firstCopy === undefined;
-  const maySave = mayEdit && !names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);
+  // Another cluster may be dead, so that no file can be written for its app.
+  const mayEdit = !hasFile && firstCopy?.isHere !== true;
+  const hasOtherDockerfile = names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);
+  const maySave = !hasFile && firstCopy === undefined && !hasOtherDockerfile;
   const common = {
     app,
     folder: source.folder,
@@ -193,7 +200,7 @@ export async function compareDraft(
     warnings,
     maySave,
     mayEdit,
-    firstCopy,
+    firstCopy: firstCopy?.name,
   };
   const compared = draft.unbuilt === undefined ? await compareText(flow, request, app, drafted) : undefined;
   if (typeof compared !== 'object') {

@@ -41,7 +41,7 @@ function describeSaving({ maySave, mayEdit, firstCopy }: ProposedDraft): string 
   if (maySave) return `The plan will be saved as ${APP_FILE}. To change something first, choose "${EDIT}".`;
   const unsaved = `The plan will not be saved, because ${APP_FILE} would also apply to`;
   if (firstCopy === undefined) return `${unsaved} another app from this folder.`;
-  const anyway = mayEdit ? ` If that app no longer matters, choose "${EDIT}".` : '';
+  const anyway = mayEdit ? ` If that app is not from this folder, or no longer matters, choose "${EDIT}".` : '';
   return `${unsaved} ${firstCopy}. To change something, run "Write ${APP_FILE}" on that app, and edit its file.${anyway}`;
 }
 

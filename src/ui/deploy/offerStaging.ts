@@ -2,8 +2,7 @@ import type { DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { cancelled } from '../../core/model/errors';
-import type { FolderSource } from '../../core/ports/apps';
-import { findLastDeploy, lastDeploys } from '../apps/lastDeploys';
+import { lastDeploys } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { showPassword } from '../calls/showPassword';
 import { showInfo } from '../dialogs';
@@ -11,23 +10,24 @@ import { showInfo } from '../dialogs';
 const AS_COPY = 'Deploy as Staging Copy';
 const AS_PUBLIC = 'Deploy as Public Site';
 
-/** The app that this window has deployed the source as, or else the one with the folder's name. */
-function findApp(services: Services, cluster: ClusterSnapshot, source: FolderSource, namesake: string | undefined) {
+/** The app that this window has deployed the folder as, or else the one with the folder's name. */
+function findApp(services: Services, cluster: ClusterSnapshot, folder: string, namesake: string | undefined) {
   const runs = (app: string | undefined): boolean => cluster.processes?.some((each) => each.app === app) === true;
-  const last = findLastDeploy(services, source);
+  const deployed = lastDeploys(services).filter(
+    (last) => last.folder === folder && last.clusterId === cluster.id && last.isReleased,
+  );
   // Only a healthy cluster can tell that the app is gone.
-  if (last?.clusterId === cluster.id && last.isReleased && (cluster.state !== 'healthy' || runs(last.app)))
-    return last.app;
-  return runs(namesake) ? namesake : undefined;
+  const last = deployed.find(({ app }) => cluster.state !== 'healthy' || runs(app));
+  return last?.app ?? (runs(namesake) ? namesake : undefined);
 }
 
 export const stagingQuestions = (services: Services): NonNullable<DeployQuestions['staging']> => ({
   usualAppOf: ({ id }, folder) =>
     lastDeploys(services).find((last) => last.folder === folder && last.clusterId === id)?.app,
-  appElsewhere: (here, source, namesake) =>
+  appElsewhere: (here, folder, namesake) =>
     services.operator.snapshots().flatMap((cluster) => {
       const isOther = cluster.id !== here?.id && hasAbility(cluster, 'databases');
-      const app = isOther ? findApp(services, cluster, source, namesake) : undefined;
+      const app = isOther ? findApp(services, cluster, folder, namesake) : undefined;
       return app === undefined ? [] : `${app} on ${cluster.name}`;
     })[0],
   async offer({ app }, original) {

@@ -365,7 +365,7 @@ describe("An app whose last release can't start again after a failed change", ()
 
   it('is not scaled, unless to 0, because that would stop them', async (t) => {
     const shop = await withRejectedProcesses(t);
-    for (const web of [1, 3]) await assert.rejects(shop.scaleTo({ web }), /Scaling would stop them/);
+    for (const web of [1, 3]) await assert.rejects(shop.scaleTo({ web }), /Scaling would stop the ones that still run/);
     await shop.cluster.pass(30);
     assert.equal(shop.swarm.fewestServing, 2);
     await shop.scaleTo({ web: 0 });

@@ -145,7 +145,7 @@ export class Computer {
   readonly core: ReturnType<typeof createCore>;
   readonly workspace = new Map<string, unknown>();
   /** The snapshots of further clusters that the window knows. */
-  readonly otherClusters: object[] = [];
+  readonly otherClusters: { readonly id: string; readonly [key: string]: unknown }[] = [];
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();
   /** False: a plan that its user confirms stays in memory, as that of a program does, so the app runs without deis.jsonc. */
@@ -179,7 +179,7 @@ export class Computer {
     this.#services = {
       operator: {
         get: async () => core,
-        find: core.snapshot,
+        find: (id: string) => this.otherClusters.find((each) => each.id === id) ?? core.snapshot(),
         snapshots: () => [core.snapshot(), ...this.otherClusters],
         onDidChangeWatched: (listener: () => void) => {
           this.watchers.add(listener);

@@ -129,7 +129,14 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
       const { computer } = await open(t, { Dockerfile, ...withValues('MODE: sandbox') });
       const { folder, core } = computer;
       computer.otherClusters.push({ ...core.snapshot(), id: 'two', name: 'production', ...other });
-      const last = { kind: 'docker', folder, clusterId: 'two', app: deployedAs, isReleased: true };
+      const last = {
+        kind: 'docker',
+        folder,
+        dockerfile: 'Dockerfile.prod',
+        clusterId: 'two',
+        app: deployedAs,
+        isReleased: true,
+      };
       computer.workspace.set('deploy.last', deployedAs ? [last] : []);
       await core.apps.create(CLUSTER, 'staging', CONTEXT);
 

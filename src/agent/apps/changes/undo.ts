@@ -65,7 +65,7 @@ export async function keepRejectedServing(app: AppRecord, counts: Readonly<Recor
     if (isServed && own.some(({ state }) => state !== 'running') && ![0, count].includes(counts[type] ?? count))
       throw new AgentError(
         'failed',
-        `The ${type} processes of a failed change still run, because those of v${version} have not started again. Scaling would stop them, so nothing was changed. Look at the app's log, and deploy a release that starts.`,
+        `The ${type} processes are being replaced, and those of v${version} have not started yet. Scaling would stop the ones that still run, so nothing was changed. Try again in a minute. If the new ones keep failing, look at the app's log, and deploy a release that starts.`,
       );
   }
 }

@@ -163,10 +163,11 @@ export const warningsOf = ({ warnings, questions }: FolderDraft) => [
 async function findFirstCopy(flow: Flow, { cluster }: FolderRequest, app: string, { source, draft }: Drafted) {
   const { staging } = flow.questions;
   if (staging === undefined) return undefined;
-  const copy = { folder: source.folder, app, first: draft.apps[0]?.set, isDraft: true };
+  const { folder } = source;
+  const copy = { folder, app, first: draft.apps[0]?.set, isDraft: true };
   const original = cluster && (await findOriginal(flow, cluster, copy));
   if (original !== undefined) return { name: original.app, isHere: true };
-  const name = staging.appElsewhere(cluster, source, suggestAppName(flow.plans.rules, path.basename(source.folder)));
+  const name = staging.appElsewhere(cluster, folder, suggestAppName(flow.plans.rules, path.basename(folder)));
   return name === undefined ? undefined : { name, isHere: false };
 }
 

@@ -5,9 +5,10 @@ import { restart, scale, setConfig } from '../../../src/agent/apps/appStreams';
 import { rollBack } from '../../../src/agent/apps/rollBack';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
+import { updateTurn } from '../../../src/agent/cluster/turnRecord';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { warnOfTrouble } from '../../../src/agent/database/server/appTroubles';
-import { transport } from '../../../src/agent/system/http';
+import { IdleTimeoutError, transport } from '../../../src/agent/system/http';
 import { repeat } from '../../../src/agent/system/timing';
 import { diagnoseRequest } from '../../../src/core/deploy/diagnosis/failedRequest';
 import { logTime } from '../../../src/core/parse/appLog';
@@ -238,19 +239,28 @@ describe('An app whose processes take every connection that becomes free', () =>
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
-  it('gets its worker back if only the new web process fails', async (t) => {
-    const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
-    await shop.leak('web');
-    shop.swarm.behaviourOf = (version, type) => ({
-      ...SMALL,
-      laterError: version === 2 && type === 'web' ? 'Error: no license' : undefined,
+  for (const phase of [undefined, 0, 1, 2])
+    it(`gets its worker back if only the new web process fails${phase === undefined ? '' : `, during elections (${phase})`}`, async (t) => {
+      const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
+      await shop.leak('web');
+      const { send } = transport;
+      let requests = 0;
+      // Every third request for the tasks meets an election.
+      transport.send = async (target, path, options) => {
+        if (path.includes('/tasks') && ++requests % 3 === phase) throw new IdleTimeoutError();
+        return await send(target, path, options);
+      };
+      shop.swarm.behaviourOf = (version, type) => ({
+        ...SMALL,
+        laterError: version === 2 && type === 'web' ? 'Error: no license' : undefined,
+      });
+      await assert.rejects(shop.set(), /web process exited.*v1 remains the current release\.$/);
+      transport.send = send;
+      shop.startLeader();
+      await shop.cluster.pass(60);
+      const { versions, fewestServing, hasSpareLogins } = shop.swarm;
+      assert.deepEqual([versions, fewestServing, hasSpareLogins], ['1,1,1', 2, false]);
     });
-    await assert.rejects(shop.set(), /web process exited.*v1 remains the current release\.$/);
-    shop.startLeader();
-    await shop.cluster.pass(60);
-    const { versions, fewestServing, hasSpareLogins } = shop.swarm;
-    assert.deepEqual([versions, fewestServing, hasSpareLogins], ['1,1,1', 2, false]);
-  });
 
   it('keeps the processes that it has if the new worker fails before any was replaced', async (t) => {
     const shop = await withShop(t, SMALL, { web: 2, worker: 1 });
@@ -363,12 +373,33 @@ describe("An app whose last release can't start again after a failed change", ()
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
-  it('is not scaled, unless to 0, because that would stop them', async (t) => {
+  it('is still served by them when it is scaled, unless to 0', async (t) => {
     const shop = await withRejectedProcesses(t);
-    for (const web of [1, 3]) await assert.rejects(shop.scaleTo({ web }), /Scaling would stop the ones that still run/);
+    await assert.rejects(shop.scaleTo({ web: 3 }), /exited with code 1.* 2 processes of the failed change still serve/);
+    await shop.scaleTo({ web: 1 });
     await shop.cluster.pass(30);
     assert.equal(shop.swarm.fewestServing, 2);
     await shop.scaleTo({ web: 0 });
+    await shop.cluster.pass(5);
+    assert.equal(shop.swarm.serving('web').length, 0);
+  });
+
+  it('gets the count that was set meanwhile, once the release starts again', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    await shop.scaleTo({ web: 1 });
+    shop.swarm.behaviourOf = () => SMALL;
+    await shop.cluster.pass(60);
+    assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing], ['1,1', 1]);
+  });
+
+  it('is still served by them while one of their nodes waits for its reboot', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    await shop.cluster.run(() =>
+      updateTurn((turn) => ({ ...turn, address: 'node-3', purposes: ['reboot'], drains: true })),
+    );
+    await shop.cluster.pass(30);
+    assert.equal(shop.cluster.swarm.nodes.find('node-3').Spec['Availability'], 'pause');
+    assert.equal(shop.swarm.fewestServing, 2);
   });
 
   it('is still served by them when its worker is scaled', async (t) => {

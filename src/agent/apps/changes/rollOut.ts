@@ -225,7 +225,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
       );
-    // Writing the service resumes an interrupted update. Don't write while a task is starting, because Swarm would stop its predecessor at once.
+    // If nothing starts, the update was interrupted or a write was left out. Writing the service resumes it.
     if (fresh.some(({ isWanted, state }) => isWanted && state !== 'running')) busyAt = now();
     else if (pace === undefined && now() - Math.max(busyAt, changedAt) > 5 * SECOND) {
       await apply();

@@ -56,20 +56,6 @@ async function readTypes(app: AppRecord) {
   return { tasks, types, rejected };
 }
 
-/** Refuses a new count that would make Swarm stop rejected processes before their successors run. @throws AgentError failed */
-export async function keepRejectedServing(app: AppRecord, counts: Readonly<Record<string, number>>): Promise<void> {
-  const { types, rejected } = await patiently(() => readTypes(app));
-  for (const { target, own } of types) {
-    const { type, count, version } = target;
-    const isServed = rejected.some((task) => task.type === type && task.state === 'running');
-    if (isServed && own.some(({ state }) => state !== 'running') && ![0, count].includes(counts[type] ?? count))
-      throw new AgentError(
-        'failed',
-        `The ${type} processes are being replaced, and those of v${version} have not started yet. Scaling would stop the ones that still run, so nothing was changed. Try again in a minute. If the new ones keep failing, look at the app's log, and deploy a release that starts.`,
-      );
-  }
-}
-
 async function waitForReturn(
   agent: Agent,
   stream: Stream,

@@ -50,6 +50,7 @@ export async function returnWorkers(agent: Agent, stream: Stream, wanted: RollOu
   const { old } = wanted;
   try {
     const workers = serviceTargets(old).filter(({ type }) => type !== 'web');
+    if (workers.length === 0) return;
     const { ready, total } = countReady(workers, await patiently(() => tasksOf(old), stream.signal));
     if (ready === total) return;
     const back = { ...wanted, app: old, data: await readRelease(old.releases[0]) };

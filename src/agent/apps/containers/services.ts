@@ -121,7 +121,17 @@ export function isRejected({ releases: [release], restarts, change }: AppRecord,
   return process.version === release?.version ? restart > current : process.version > (release?.version ?? 0);
 }
 
-/** Fails with a conflict if the service has changed since `service` was read. */
+/** Whether a process of the service runs beside a successor that does not run yet. */
+async function awaitsSuccessor({ name }: Service): Promise<boolean> {
+  const wanted = (await listTasks({ service: [name] })).filter(({ isWanted }) => isWanted);
+  const served = new Set(wanted.filter(({ state }) => state === 'running').map(({ slot }) => slot));
+  return wanted.some(({ slot, state }) => state !== 'running' && served.has(slot));
+}
+
+/**
+ * After a write that keeps the generation, Swarm stops every process that waits for its successor. So such a write is left out, and the
+ * rollout or the leader repeats it later. Fails with a conflict if the service has changed since `service` was read.
+ */
 export async function applyService(
   target: ServiceTarget,
   data: ReleaseData,
@@ -129,16 +139,10 @@ export async function applyService(
 ): Promise<void> {
   const { config, build } = withDatabase(target.choices, data);
   if (build === undefined) return;
+  if (service?.generation === target.generation && target.stopsOne !== true && (await awaitsSuccessor(service))) return;
   const json = serviceSpec(target, config, build);
   if (service === undefined) await callDocker('/services/create', { json });
   else await callDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });
-}
-
-/** Whether the service is right already, and a process of it waits for its successor. A write would stop that process at once. */
-async function awaitsSuccessor({ generation, count }: ServiceTarget, service: Service | undefined): Promise<boolean> {
-  if (service?.generation !== generation || service.count !== count) return false;
-  const own = (await listTasks({ service: [service.name] })).filter(({ isWanted }) => isWanted);
-  return own.length > count && own.some(({ state }) => state !== 'running');
 }
 
 /** Creates and updates the services that `app` asks for. */
@@ -146,7 +150,7 @@ export async function applyServices(app: AppRecord, data: ReleaseData): Promise<
   const services = await listServices(app.name);
   for (const target of serviceTargets(app)) {
     const service = services.find(({ name }) => name === target.name);
-    if (!(await awaitsSuccessor(target, service))) await applyService(target, data, service);
+    await applyService(target, data, service);
   }
 }
 

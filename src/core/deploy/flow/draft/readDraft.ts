@@ -1,7 +1,5 @@
 /** Drafts the deis.jsonc of a folder, and compares that draft with the cluster. It changes nothing. */
-import path from 'node:path';
 import { APP_FILE } from '../../../model/apps/appFile';
-import { suggestAppName } from '../../../model/apps/appRules';
 import { isDeployFailure } from '../../../model/deploys/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/apps/appSettings';
@@ -16,7 +14,7 @@ import type { Sheet } from '../../guess/plan/sheet';
 import { describeClosedFolder } from '../file/findFile';
 import { readWarnings } from '../file/readWarnings';
 import { compareFile, type ComparedFile } from '../file/proposeFile';
-import { findOriginal } from '../file/stagingCopy';
+import { findFirstCopy } from '../file/stagingCopy';
 import type { FolderRequest, ProposedDraft } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
 
@@ -159,18 +157,6 @@ export const warningsOf = ({ warnings, questions }: FolderDraft) => [
   ...questions.flatMap(({ warning: text }) => (text ? { text, source: '' } : [])),
 ];
 
-/** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so a program needs none. */
-async function findFirstCopy(flow: Flow, { cluster }: FolderRequest, app: string, { source, draft }: Drafted) {
-  const { staging } = flow.questions;
-  if (staging === undefined) return undefined;
-  const { folder } = source;
-  const copy = { folder, app, first: draft.apps[0]?.set, isDraft: true };
-  const original = cluster && (await findOriginal(flow, cluster, copy));
-  if (original !== undefined) return { name: original.app, isHere: true };
-  const name = staging.appElsewhere(cluster, folder, suggestAppName(flow.plans.rules, path.basename(folder)));
-  return name === undefined ? undefined : { name, isHere: false };
-}
-
 export async function compareDraft(
   flow: Flow,
   request: FolderRequest,
@@ -187,7 +173,8 @@ export async function compareDraft(
   const { folders } = flow.parts.deps.deployTools;
   const names = source.dockerfile === undefined ? [] : await folders.list(source.folder, '.');
   const hasFile = names.includes(APP_FILE);
-  const firstCopy = hasFile ? undefined : await findFirstCopy(flow, request, app, drafted);
+  const copy = { folder: source.folder, app, first: draft.apps[0]?.set, isDraft: true };
+  const firstCopy = hasFile ? undefined : await findFirstCopy(flow, request.cluster, copy);
   // Another cluster may be dead, so that no file can be written for its app.
   const mayEdit = !hasFile && firstCopy?.isHere !== true;
   const hasOtherDockerfile = names.some((name) => /^dockerfile$/i.test(name) && name !== source.dockerfile);

@@ -18,14 +18,17 @@ interface Copy {
   readonly isDraft?: boolean;
 }
 
+const namesakeOf = (flow: Flow, folder: string): string | undefined =>
+  suggestAppName(flow.plans.rules, path.basename(folder));
+
 /** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
-export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, copy: Copy) {
+async function findOriginal(flow: Flow, cluster: ClusterSnapshot, copy: Copy) {
   const { folder, first, isDraft } = copy;
   const { id } = cluster;
   const build = first && buildOf(first);
   const top = await flow.parts.deps.deployTools.folders.placeInRepository(folder);
   const usual = flow.questions.staging?.usualAppOf(cluster, folder);
-  const namesake = suggestAppName(flow.apps.rulesOf(id), path.basename(folder));
+  const namesake = namesakeOf(flow, folder);
   return await flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
     const all = await flow.apps.list(id, context.signal);
     const { password, areJobsOff } = all.find((each) => each.id === copy.app)?.modes ?? {};
@@ -46,6 +49,16 @@ export async function findOriginal(flow: Flow, cluster: ClusterSnapshot, copy: C
     }
     return undefined;
   });
+}
+
+/** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so a program needs none. */
+export async function findFirstCopy(flow: Flow, cluster: ClusterSnapshot | undefined, copy: Copy) {
+  const { staging } = flow.questions;
+  if (staging === undefined) return undefined;
+  const original = cluster && (await findOriginal(flow, cluster, copy));
+  if (original !== undefined) return { name: original.app, isHere: true };
+  const name = staging.appElsewhere(cluster, copy.folder, namesakeOf(flow, copy.folder));
+  return name === undefined ? undefined : { name, isHere: false };
 }
 
 /** Call it before anything is created. */

@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict';
-import { Load } from '../../faults/cluster/load';
+import { Load, type Failure } from '../../faults/cluster/load';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { visitNode } from '../rig/visitRouter';
 import type { OpenCluster } from '../rig/window';
 import { hostOf, PAGES, SITE } from './apps';
 import type { Observer } from './observer';
+
+/** The fewest moments such that each request was in flight at one of them. `failures` are in the order in which they have failed. */
+function countMoments(failures: readonly Failure[]): number {
+  const moments: number[] = [];
+  for (const { sentAt, failedAt } of failures) if (sentAt > (moments.at(-1) ?? 0)) moments.push(failedAt);
+  return moments.length;
+}
 
 /** The site gets a steady load. The shop needs its database, so it may fail until another node has become the primary. */
 export async function observeVisitors(cluster: OpenCluster): Promise<Observer> {
@@ -34,19 +41,20 @@ export async function observeVisitors(cluster: OpenCluster): Promise<Observer> {
       assert.deepEqual(load.wrong, []);
     },
 
-    async after({ completeAt, others }, t) {
+    async after({ completeAt, lost }, t) {
       await waitForPages(await readRouters());
       load.broken.clear();
       t.diagnostic(`${load.counts.failed} of ${load.counts.sent} requests have failed so far.`);
       assert.ok(load.counts.sent > 0);
       const failures = load.failures.slice(failedBefore);
       for (const { text } of failures) t.diagnostic(text);
-      const failedMs = failures.map(({ sentAt }) => sentAt - completeAt);
-      if (failedMs.length > 0)
-        t.diagnostic(`Failed requests were sent ${failedMs.join(', ')} ms after the nodes were lost.`);
-      assert.deepEqual({ wrong: load.wrong, failed: failedMs.filter((ms) => ms >= 0) }, { wrong: [], failed: [] });
-      // A router can't repeat a request that a process has received just before its node is lost, so each may lose one.
-      assert.ok(failedMs.length <= others.length, 'More requests have failed than were in flight.');
+      const sentLater = failures.filter(({ sentAt }) => sentAt >= completeAt).map(({ text }) => text);
+      assert.deepEqual({ wrong: load.wrong, sentLater }, { wrong: [], sentLater: [] });
+      // A GET is repeated only once, so a lost node can take its open requests with it. The slower the machine, the more are open.
+      assert.ok(
+        countMoments(failures) <= lost.length,
+        `The failed requests were not all in flight when a node was lost: ${failures.map(({ text }) => text).join('; ')}`,
+      );
     },
 
     stop: () => load.stop(),

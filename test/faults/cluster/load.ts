@@ -13,6 +13,7 @@ interface Sites {
 export interface Failure {
   readonly app: string;
   readonly sentAt: number;
+  readonly failedAt: number;
   readonly text: string;
 }
 
@@ -58,8 +59,9 @@ export class Load {
     if (wasBroken || this.broken.has(router)) return;
     this.#sent += 1;
     if (cause === undefined) return;
-    const text = `${new Date(sentAt).toISOString()} ${host} at ${router} failed after ${Date.now() - sentAt} ms: ${cause}`;
-    this.failures.push({ app, sentAt, text });
+    const failedAt = Date.now();
+    const text = `${new Date(sentAt).toISOString()} ${host} at ${router} failed after ${failedAt - sentAt} ms: ${cause}`;
+    this.failures.push({ app, sentAt, failedAt, text });
   }
 
   async stop(): Promise<void> {

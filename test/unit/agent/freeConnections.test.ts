@@ -373,23 +373,23 @@ describe("An app whose last release can't start again after a failed change", ()
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
-  it('is still served by them when it is scaled, unless to 0', async (t) => {
+  it('is not scaled, unless to 0, because that would stop them', async (t) => {
     const shop = await withRejectedProcesses(t);
-    await assert.rejects(shop.scaleTo({ web: 3 }), /exited with code 1.* 2 processes of the failed change still serve/);
-    await shop.scaleTo({ web: 1 });
+    for (const web of [1, 3]) await assert.rejects(shop.scaleTo({ web }), /Scaling would stop the ones that still run/);
     await shop.cluster.pass(30);
     assert.equal(shop.swarm.fewestServing, 2);
     await shop.scaleTo({ web: 0 });
-    await shop.cluster.pass(5);
-    assert.equal(shop.swarm.serving('web').length, 0);
   });
 
-  it('gets the count that was set meanwhile, once the release starts again', async (t) => {
+  it('is still served by them when the next change fails too', async (t) => {
     const shop = await withRejectedProcesses(t);
-    await shop.scaleTo({ web: 1 });
-    shop.swarm.behaviourOf = () => SMALL;
-    await shop.cluster.pass(60);
-    assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing], ['1,1', 1]);
+    // A process of the last release is still starting when the undo begins.
+    shop.swarm.delayOf = (version) => (version === 1 ? 20_000 : 0);
+    await shop.cluster.pass(10);
+    shop.swarm.behaviourOf = (_, type) => ({ ...SMALL, error: type === 'web' ? 'Error: no such column' : undefined });
+    await assert.rejects(shop.set('2'), /2 processes of the failed change still serve/);
+    await shop.cluster.pass(30);
+    assert.equal(shop.swarm.fewestServing, 2);
   });
 
   it('is still served by them while one of their nodes waits for its reboot', async (t) => {

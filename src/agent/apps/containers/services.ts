@@ -5,6 +5,7 @@ import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../../docker/api';
 import { LABEL, NANOSECONDS } from '../../docker/containers';
+import { AgentError } from '../../errors';
 import { withDatabase } from '../values/databaseValues';
 import { mountedFolder } from './folderMount';
 import { serviceSpec, type ServiceTarget } from './serviceSpec';
@@ -121,16 +122,29 @@ export function isRejected({ releases: [release], restarts, change }: AppRecord,
   return process.version === release?.version ? restart > current : process.version > (release?.version ?? 0);
 }
 
-/** Whether a process of the service runs beside a successor that does not run yet. */
-async function awaitsSuccessor({ name }: Service): Promise<boolean> {
-  const wanted = (await listTasks({ service: [name] })).filter(({ isWanted }) => isWanted);
+/** Whether a process runs beside a successor that `target` asks for, and that does not run yet. A write would stop that process at once. */
+async function awaitsSuccessor(target: ServiceTarget): Promise<boolean> {
+  const wanted = (await listTasks({ service: [target.name] })).filter(({ isWanted }) => isWanted);
   const served = new Set(wanted.filter(({ state }) => state === 'running').map(({ slot }) => slot));
-  return wanted.some(({ slot, state }) => state !== 'running' && served.has(slot));
+  return wanted.some(
+    ({ slot, state, generation }) => generation === target.generation && state !== 'running' && served.has(slot),
+  );
+}
+
+/** Refuses a new count that `applyService` would leave out. @throws AgentError failed */
+export async function checkScalable(app: AppRecord, counts: Readonly<Record<string, number>>): Promise<void> {
+  const changed = serviceTargets(app).filter(({ type, count }) => ![0, count].includes(counts[type] ?? count));
+  for (const target of changed)
+    if ((await listServices(app.name)).some(({ name }) => name === target.name) && (await awaitsSuccessor(target)))
+      throw new AgentError(
+        'failed',
+        `The ${target.type} processes are being replaced, and those of v${target.version} have not started yet. Scaling would stop the ones that still run, so nothing was changed. Try again in a minute. If the new ones keep failing, look at the app's log, and deploy a release that starts.`,
+      );
 }
 
 /**
- * After a write that keeps the generation, Swarm stops every process that waits for its successor. So such a write is left out, and the
- * rollout or the leader repeats it later. Fails with a conflict if the service has changed since `service` was read.
+ * Writes nothing while a process awaits its successor, so the rollout or the leader has to repeat the write. Fails with a conflict if the
+ * service has changed since `service` was read.
  */
 export async function applyService(
   target: ServiceTarget,
@@ -139,7 +153,7 @@ export async function applyService(
 ): Promise<void> {
   const { config, build } = withDatabase(target.choices, data);
   if (build === undefined) return;
-  if (service?.generation === target.generation && target.stopsOne !== true && (await awaitsSuccessor(service))) return;
+  if (service !== undefined && target.stopsOne !== true && (await awaitsSuccessor(target))) return;
   const json = serviceSpec(target, config, build);
   if (service === undefined) await callDocker('/services/create', { json });
   else await callDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });

@@ -373,6 +373,13 @@ describe("An app whose last release can't start again after a failed change", ()
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
+  it('is still served by them after an election', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    shop.swarm.elect();
+    await shop.cluster.pass(30);
+    assert.equal(shop.swarm.fewestServing, 2);
+  });
+
   it('is not scaled, unless to 0, because that would stop them', async (t) => {
     const shop = await withRejectedProcesses(t);
     for (const web of [1, 3]) await assert.rejects(shop.scaleTo({ web }), /Scaling would stop the ones that still run/);

@@ -121,6 +121,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
     [LABEL.version]: `${version}`,
     [LABEL.generation]: generation,
   };
+  const isLooping = restartSeconds > RESTART_SECONDS;
   return {
     Name: name,
     // Every write differs, so that Swarm begins its update anew. One that waits for a task on a dead node would never end.
@@ -132,8 +133,9 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
     UpdateConfig: {
       Parallelism: Math.max(2, Math.ceil(count / 4)),
       // In a crash loop no successor gets healthy, and Swarm would go on restarting both it and its predecessor.
-      Order: restartSeconds > RESTART_SECONDS ? 'stop-first' : 'start-first',
-      FailureAction: 'continue',
+      Order: isLooping ? 'stop-first' : 'start-first',
+      // A new leader begins every update anew, unless it is paused. The next write resumes it.
+      FailureAction: isLooping ? 'continue' : 'pause',
       // Once an update has ended, Swarm may begin it anew, and then stops each old process whose successor only exists, even if that crashes.
       // So the update must outlast the change, and the return from a failed one, which never ends if the last release can't start again.
       Monitor: 100 * 86_400 * SECONDS,

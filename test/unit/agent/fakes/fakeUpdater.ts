@@ -41,12 +41,16 @@ interface UpdateConfig {
   readonly Order: string;
   readonly Delay?: number;
   readonly Monitor: number;
+  readonly FailureAction: string;
 }
 interface Update {
   readonly index: number;
   readonly slots: number[];
   readonly workers: { task?: Process; at: number }[];
   busyAt: number;
+  /** The tasks that it has made. */
+  readonly made: Process[];
+  isPaused?: boolean;
 }
 type Service = FakeCluster['swarm']['services']['rows'][number];
 
@@ -114,6 +118,11 @@ export class FakeUpdater {
     for (const update of this.#updates.values()) update.busyAt -= ms;
   }
 
+  /** A new leader begins every update anew, unless it is paused. */
+  elect(): void {
+    for (const [id, { isPaused }] of this.#updates) if (isPaused !== true) this.#updates.delete(id);
+  }
+
   #heldWith(isSpare: boolean): number {
     const own = this.processes.filter((each) => isAlive(each) && hasSpareLogin(each) === isSpare);
     return own.reduce((sum, { held }) => sum + held, 0);
@@ -163,9 +172,12 @@ export class FakeUpdater {
 
   /** Each write begins the update anew, and so does its end. A slot that has a current task already loses its others at once. */
   #update(service: Service): void {
-    const { Parallelism, Order, Delay = 0, Monitor } = service.Spec['UpdateConfig'] as UpdateConfig;
+    const { Parallelism, Order, Delay = 0, Monitor, FailureAction } = service.Spec['UpdateConfig'] as UpdateConfig;
     const last = this.#updates.get(service.ID);
-    if (last?.index !== service.Version.Index || Date.now() - last.busyAt >= Monitor / 1e6) {
+    if (
+      last?.index !== service.Version.Index ||
+      (last.isPaused !== true && Date.now() - last.busyAt >= Monitor / 1e6)
+    ) {
       const all = Array.from({ length: service.Spec.Mode.Replicated.Replicas }, (_, index) => index + 1);
       for (const slot of all) if (this.#inSlot(service, slot).length === 0) this.#add(service, slot, Date.now());
       const slots = all.filter((slot) =>
@@ -176,11 +188,15 @@ export class FakeUpdater {
         index: service.Version.Index,
         slots: slots.reverse(),
         workers,
+        made: [],
         busyAt: Date.now(),
       });
     }
     const update = this.#updates.get(service.ID) ?? assert.fail();
-    const { slots, workers } = update;
+    const { slots, workers, made } = update;
+    update.isPaused = FailureAction === 'pause' && made.some(({ Status }) => Status.State === 'failed');
+    // The slots that it has begun are finished.
+    if (update.isPaused) slots.length = 0;
     if (slots.length > 0 || workers.some(({ task, at }) => task !== undefined || at > Date.now()))
       update.busyAt = Date.now() + 1;
     for (const worker of workers) {
@@ -197,8 +213,9 @@ export class FakeUpdater {
       const old = this.#inSlot(service, slot);
       const kept = old.find((each) => isCurrent(each, service));
       if (kept !== undefined || Order === 'stop-first') this.#stop(old.filter((each) => each !== kept));
-      if (kept === undefined)
-        worker.task = this.#add(service, slot, Date.now(), Order === 'stop-first' ? old[0] : undefined);
+      if (kept !== undefined) continue;
+      worker.task = this.#add(service, slot, Date.now(), Order === 'stop-first' ? old[0] : undefined);
+      made.push(worker.task);
     }
   }
 

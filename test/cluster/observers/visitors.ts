@@ -41,7 +41,7 @@ export async function observeVisitors(cluster: OpenCluster): Promise<Observer> {
       assert.deepEqual(load.wrong, []);
     },
 
-    async after({ completeAt, lost }, t) {
+    async after({ since, completeAt, lost }, t) {
       await waitForPages(await readRouters());
       load.broken.clear();
       t.diagnostic(`${load.counts.failed} of ${load.counts.sent} requests have failed so far.`);
@@ -52,7 +52,7 @@ export async function observeVisitors(cluster: OpenCluster): Promise<Observer> {
       assert.deepEqual({ wrong: load.wrong, sentLater }, { wrong: [], sentLater: [] });
       // A GET is repeated only once, so a lost node can take its open requests with it. The slower the machine, the more are open.
       assert.ok(
-        countMoments(failures) <= lost.length,
+        failures.every(({ failedAt }) => failedAt >= since) && countMoments(failures) <= lost.length,
         `The failed requests were not all in flight when a node was lost: ${failures.map(({ text }) => text).join('; ')}`,
       );
     },

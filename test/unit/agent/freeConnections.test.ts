@@ -399,6 +399,15 @@ describe("An app whose last release can't start again after a failed change", ()
     assert.equal(shop.swarm.fewestServing, 2);
   });
 
+  it('returns to that release if it starts at last, while the next change fails', async (t) => {
+    const shop = await withRejectedProcesses(t);
+    shop.swarm.delayOf = (version) => (version === 1 ? 20_000 : 0);
+    await shop.cluster.pass(10);
+    shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? 'Error: no license' : undefined });
+    await assert.rejects(shop.set('2'), /v1 remains the current release\.$/);
+    assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing], ['1,1,1', 2]);
+  });
+
   it('is still served by them while one of their nodes waits for its reboot', async (t) => {
     const shop = await withRejectedProcesses(t);
     await shop.cluster.run(() =>

@@ -91,9 +91,11 @@ async function waitForReturn(
     const target = types.find((each) => each.target.name === blocked)?.target;
     if (target !== undefined) await write(() => stopOneProcess(target, data));
     // Each type is judged alone, so that a worker that keeps crashing does not hold up the web processes.
-    const idleTypes = types.flatMap(({ target: { type }, own }) =>
-      rejected.some((task) => task.type === type) && own.every(({ state }) => state === 'running') ? type : [],
-    );
+    const idleTypes = types.flatMap(({ target: { type, generation }, service, own }) => {
+      const hasStalled = rejected.some((task) => task.type === type) && own.every(({ state }) => state === 'running');
+      const isUnwritten = service?.generation !== generation;
+      return hasStalled || isUnwritten ? type : [];
+    });
     const due = idle.longerThan(IDLE_MS, idleTypes);
     if (due.length === 0) continue;
     const scale = Object.fromEntries(Object.entries(app.scale).filter(([type]) => due.includes(type)));

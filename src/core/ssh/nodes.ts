@@ -158,15 +158,21 @@ export function nodesToAsk(run: Run): string[] {
 export const isNodeFailure = (error: unknown): boolean =>
   isTransient(error) || ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed');
 
+/** A rebuilt node will never answer, but another one may. And what a node has answered says more than one that is off. */
+function weightOf(error: unknown): number {
+  if (!isTransient(error)) return 0;
+  return ClusterError.is(error, 'sshUnreachable') ? 1 : 2;
+}
+
 /**
  * Runs work on one node, such as a question about the whole cluster. When a node can't be reached, the next one is
- * tried. If all fail, a transient error is thrown rather than another: a rebuilt node will never answer, but another one may.
+ * tried. If all fail, the last of the weightiest errors is thrown.
  */
 export async function onAnyNode<T>(run: Run, work: (node: NodeConnection, name: string) => Promise<T>): Promise<T> {
   let lastError: unknown = new ClusterError(`The cluster has no node with an address.`, {
     code: 'sshUnreachable',
   });
-  let mayAnswerLater = false;
+  let weight = 0;
   for (const name of nodesToAsk(run)) {
     try {
       const value = await withNode(run, name, (node) => work(node, name));
@@ -177,8 +183,8 @@ export async function onAnyNode<T>(run: Run, work: (node: NodeConnection, name: 
       if (!isNodeFailure(error)) {
         throw error;
       }
-      if (isTransient(error) || !mayAnswerLater) lastError = error;
-      mayAnswerLater ||= isTransient(error);
+      if (weightOf(error) >= weight) lastError = error;
+      weight = weightOf(lastError);
     }
   }
   throw lastError;

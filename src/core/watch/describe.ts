@@ -84,7 +84,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(units.backups && { backups: units.backups }),
     ...(units.redis && { redis: units.redis }),
     ...(units.alerts && { alerts: units.alerts }),
-    ...(isCurrent && units.apps),
+    // The data of a process is still at risk during an election and without quorum.
+    ...(isCurrent ? units.apps : units.apps?.appWarnings && { appWarnings: units.apps.appWarnings }),
     ...(units.production && { production: units.production }),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.instanceId);

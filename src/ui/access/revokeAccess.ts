@@ -36,7 +36,11 @@ export const revokeAccess = clusterCommand(
     const later =
       down.length === 0 ? '' : ` ${joinNames(down)} did not answer, and will remove it after rejoining the cluster.`;
     if (late.length === 0) void showInfo(`Revoked the key on ${name}.${later}`);
-    else void showWarning(`The key is revoked, but may still work on ${joinNames(late)}. Run Repair Cluster.${later}`);
+    else
+      void showWarning(
+        `The key is revoked, but may still work on ${joinNames(late)}. Run Repair Cluster.${later}`,
+        'OK',
+      );
     return undefined;
   },
 );

@@ -2,7 +2,12 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { eraseOnOrder, requireOrderOnNodes, type MayErase } from '../../core/model/cluster/diskLoss';
+import {
+  describeDataOnNodes,
+  eraseOnOrder,
+  requireOrderOnNodes,
+  type MayErase,
+} from '../../core/model/cluster/diskLoss';
 import type { OperationContext } from '../../core/model/cluster/requests';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
@@ -54,6 +59,23 @@ export const askToErase =
     }
   };
 
+/** Nothing is polled while the Clusters view is hidden. */
+async function refreshed({ core, cluster }: Where): Promise<Where['cluster']> {
+  await core.refresh(cluster.id);
+  return core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
+}
+
+/** For the question before nodes go down. */
+export async function readDataOnNodes(where: Where): Promise<string[]> {
+  if (!hasAbility(where.cluster, 'checks')) return [];
+  const current = await withProgress(`Checking the apps of ${where.cluster.name}`, async ({ signal }) => {
+    const cluster = await refreshed(where);
+    signal.throwIfAborted();
+    return cluster;
+  });
+  return describeDataOnNodes(current);
+}
+
 /** Call it before `node` goes down, or all nodes. A user has read about the data in the command's own question. */
 export async function guardNodes(
   call: Call,
@@ -61,10 +83,7 @@ export async function guardNodes(
   node?: string,
 ): Promise<{ warning: string } | undefined> {
   if (call.by === 'user' || !hasAbility(cluster, 'checks')) return undefined;
-  // Nothing is polled while the Clusters view is hidden.
-  await core.refresh(cluster.id);
-  const current = core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
-  return requireOrderOnNodes(current, node, call.args.erasesData());
+  return requireOrderOnNodes(await refreshed({ core, cluster }), node, call.args.erasesData());
 }
 
 /** `withProgress` for a change that may replace processes. A user is asked about their data, and a program that has ordered the loss gets it as this result. */

@@ -18,8 +18,7 @@ import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/machines/outage';
 import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/machines/providers';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 const SCALE = 'Scale First';
 
@@ -96,13 +95,13 @@ async function askForRequest(core: Operator, cluster: ClusterSnapshot): Promise<
   }
 }
 
-function confirmPlan({ speeds }: Operator, cluster: ClusterSnapshot, plan: DrillPlan): Thenable<string | undefined> {
-  const speed = isSimulated(cluster) ? speeds.current(cluster.provider) : 1;
+async function confirmPlan(core: Operator, cluster: ClusterSnapshot, plan: DrillPlan): Promise<string | undefined> {
+  const speed = isSimulated(cluster) ? core.speeds.current(cluster.provider) : 1;
   const buttons =
     plan.losesApp === true ? [SCALE, 'Run Anyway'] : [plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway'];
   const message = `${outageWords(cluster).stopNodes} ${list(plan.nodes)} for a fault drill?`;
-  const detail = [describePlan(cluster, plan, speed), ...describeDataOnNodes(cluster)].join('\n\n');
-  return showWarning(message, { modal: true, detail }, ...buttons);
+  const detail = [describePlan(cluster, plan, speed), ...(await readDataOnNodes({ core, cluster }))].join('\n\n');
+  return await showWarning(message, { modal: true, detail }, ...buttons);
 }
 
 /** Adds one web process for each node that the drill takes away. */

@@ -66,7 +66,8 @@ async function changeAsChosen(found: FoundApp, certificates: readonly Certificat
 
 export async function askForOwnCertificate(found: FoundApp, certificates: readonly Certificate[]): Promise<void> {
   const { message, warning } = (await changeAsChosen(found, certificates)) ?? {};
-  if (message !== undefined) void (warning === undefined ? showInfo(message) : showWarning(`${message} ${warning}`));
+  if (message !== undefined)
+    void (warning === undefined ? showInfo(message) : showWarning(`${message} ${warning}`, 'OK'));
 }
 
 /** For a program. `certificate` is the text of a bundle, or null. Resolves with a warning, if there is one. */

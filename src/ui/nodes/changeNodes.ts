@@ -64,7 +64,7 @@ export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeFor
 
 /** Reports the change. Warns if the domain still points to the old address. */
 export async function reportChange(message: string, { cluster, advice, notes }: NodeChangeResult): Promise<void> {
-  if (notes !== undefined) void showWarning(notes.join(' '));
+  if (notes !== undefined) void showWarning(notes.join(' '), 'OK');
   if (advice === undefined) {
     void showInfo(message);
     return;

@@ -12,8 +12,7 @@ import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
 import { confirmLoss } from '../confirmLoss';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */
@@ -92,7 +91,7 @@ export function powerCommand(action: PowerVerb): Command {
         `Checking the ${cluster.software.consensus} members of ${cluster.name}`,
         ({ signal }) => core.nodes.forecastPowerOff(cluster.id, node.name, signal),
       );
-      const detail = [warning(cluster, forecast), ...describeDataOnNodes(cluster)].join('\n\n');
+      const detail = [warning(cluster, forecast), ...(await readDataOnNodes({ core, cluster }))].join('\n\n');
       if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return undefined;
       decision = { breakQuorum: forecast.breaksQuorum };
     }

@@ -6,8 +6,7 @@ import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/machines/providers';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 export const removeNode = nodeCommand(
   {
@@ -32,7 +31,7 @@ export const removeNode = nodeCommand(
         routersLost === 0
           ? undefined
           : `This also removes ${count(routersLost, 'router')} of the platform, because no node is left for it.`,
-        ...describeDataOnNodes(cluster),
+        ...(await readDataOnNodes({ core, cluster })),
       ];
       const title = `Remove ${node.name} from ${cluster.name}?`;
       if (!(await confirmChange({ cluster, forecast, title, button: 'Remove Node', sentences }))) return undefined;

@@ -6,8 +6,7 @@ import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../ser
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/machines/providers';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode = nodeCommand(
@@ -33,7 +32,7 @@ export const replaceNode = nodeCommand(
         // The plan is markdown, and these sentences come from the server.
         ...(await describeKept(core, cluster.id, node.name)).map((text) => text.replaceAll(/[\\`*[\]<]/g, '\\$&')),
         'If the new server is the old one, its Docker is restarted.',
-        ...describeDataOnNodes(cluster),
+        ...(await readDataOnNodes({ core, cluster })),
         forecast.sentence,
       ];
       const question = { operator: core, documents, cluster, replaced: node.name, sentences };
@@ -51,7 +50,7 @@ export const replaceNode = nodeCommand(
           : `This permanently deletes the old ${nameMachine(cluster, node)} and all its data.`;
       const sentences = [
         `A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`,
-        ...describeDataOnNodes(cluster),
+        ...(await readDataOnNodes({ core, cluster })),
       ];
       const title = `Replace ${node.name} of ${cluster.name}?`;
       if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;

@@ -1,6 +1,7 @@
 import type { SizeOffer } from '../../core/nodes/resizeOperations';
 import { formatMoney, formatPrice, priceOf } from '../../core/model/machines/cost';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import type { Operator } from '../../core/operator';
 import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { databaseNote, describeCapacity } from '../setup/items';
@@ -8,8 +9,7 @@ import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { count } from '../words';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 const DETAIL = [
   'One node at a time hands its processes to the others, shuts down and starts with the new size. Apps keep answering on the other nodes. ' +
@@ -17,7 +17,11 @@ const DETAIL = [
   'The disks keep their size, so you can return to the old size. Nodes that you add or replace later get the whole disk of the new size, which cannot shrink.',
 ];
 
-async function askForSize(cluster: ClusterSnapshot, offers: readonly SizeOffer[]): Promise<string | undefined> {
+async function askForSize(
+  core: Operator,
+  cluster: ClusterSnapshot,
+  offers: readonly SizeOffer[],
+): Promise<string | undefined> {
   const total = cluster.nodes.length;
   const items = offers
     .filter(({ nodes, refusal }) => nodes.length > 0 && refusal === undefined)
@@ -35,7 +39,7 @@ async function askForSize(cluster: ClusterSnapshot, offers: readonly SizeOffer[]
     price,
     ...(isSmaller ? ['Apps will have less memory. Processes that no longer fit are stopped.'] : []),
     ...DETAIL,
-    ...describeDataOnNodes(cluster),
+    ...(await readDataOnNodes({ core, cluster })),
   ];
   const question = `Resize the nodes of ${cluster.name} to ${size.slug}?`;
   return (await confirm(question, detail.join('\n\n'), 'Resize Nodes')) ? size.slug : undefined;
@@ -53,7 +57,7 @@ export const resizeNodes = clusterCommand(
     const { id, name } = cluster;
     const { sizes } = core;
     const readOffers = () => withProgress('Reading the sizes', ({ signal }) => sizes.listSizes(id, signal));
-    const size = call.by === 'program' ? call.args.string('size') : await askForSize(cluster, await readOffers());
+    const size = call.by === 'program' ? call.args.string('size') : await askForSize(core, cluster, await readOffers());
     if (size === undefined) return undefined;
     const erased = await guardNodes(call, { core, cluster });
     const resized = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));

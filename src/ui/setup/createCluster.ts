@@ -68,7 +68,7 @@ export const resumeSetup = clusterCommand(
   },
   async ({ core, cluster }, call, services) => {
     const { id, name } = cluster;
-    const onLeft = (note: string): void => void showWarning(note);
+    const onLeft = (note: string): void => void showWarning(note, 'OK');
     const extent =
       cluster.guideSteps === undefined ? 'setup' : call.by === 'program' ? 'steps' : await askForExtent(cluster);
     if (extent === undefined) return undefined;

@@ -4,8 +4,7 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes } from '../../core/model/cluster/diskLoss';
-import { guardNodes } from '../calls/keepData';
+import { guardNodes, readDataOnNodes } from '../calls/keepData';
 
 const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
@@ -48,10 +47,12 @@ export const updateNodes = clusterCommand(
     const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
     const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
     const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
-    const hasOldAgent = cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld);
-    const detail = [DETAIL, ...(hasOldAgent ? [LOCKS_OUT] : []), ...describeDataOnNodes(cluster)].join('\n\n');
-    if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, detail, 'Update Nodes')))
-      return undefined;
+    if (call.by === 'user') {
+      const hasOldAgent = cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld);
+      const detail = [DETAIL, ...(hasOldAgent ? [LOCKS_OUT] : []), ...(await readDataOnNodes({ core, cluster }))];
+      if (!(await confirm(`Update and reboot the nodes of ${name}?`, detail.join('\n\n'), 'Update Nodes')))
+        return undefined;
+    }
     const erased = await guardNodes(call, { core, cluster }, only);
     const { updates } = core;
     const result = await withProgress(`Updating ${name}`, (context) =>
@@ -59,7 +60,7 @@ export const updateNodes = clusterCommand(
     );
     const gaps = describeGaps(result);
     if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
-    else if (call.by === 'user') void showWarning(gaps.join(' '));
+    else if (call.by === 'user') void showWarning(gaps.join(' '), 'OK');
     return { ...result, ...erased };
   },
 );

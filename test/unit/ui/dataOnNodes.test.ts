@@ -72,7 +72,7 @@ describe('A program that takes nodes down', () => {
       assert.match(warning ?? '', /^shop keeps an SQLite database.* of its processes\.$/);
     });
 
-  it('always hears of it from Recover Quorum, because a cluster without quorum shows no warnings', async () => {
+  it('always hears of it from Recover Quorum, because a cluster without quorum may show no warnings', async () => {
     assert.match((await callAsProgram(recoverQuorum, {}, [])) ?? '', /erases the files on their own disks/);
   });
 });

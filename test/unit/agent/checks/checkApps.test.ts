@@ -191,6 +191,26 @@ describe('The checks of running apps', () => {
     ]);
   });
 
+  it('Without quorum, a node still sends the data of its processes', async (test) => {
+    const { cluster } = await withShop(test);
+    await cluster.pass(10);
+    cluster.cutOff = [cluster.nodes[1]];
+    await cluster.pass(30);
+    const file: AgentEvent = { event: 'output', text: ':web.1/app/shop.db' };
+    const { send } = transport;
+    transport.send = async (target, path, options) =>
+      path.startsWith('/copyData?') && 'host' in target && target.host === cluster.nodes[1].address
+        ? (Object.assign(Readable.from([Buffer.from(`${JSON.stringify(file)}\n`)]), { statusCode: 200 }) as never)
+        : await send(target, path, options);
+    const events: AgentEvent[] = [];
+    const stream = { ...UNREAD_STREAM, send: (event: AgentEvent) => void events.push(event) };
+    await cluster.run((agent) => copyData(agent, stream, { app: 'shop' }), cluster.nodes[1]);
+    assert.deepEqual(
+      events.filter(({ event }) => event === 'output'),
+      [file],
+    );
+  });
+
   it('A look that takes too long is not taken for one without data', async (test) => {
     const { cluster, seen, lookNow } = await withShop(test);
     seen.takesMs = 20 * SECOND;

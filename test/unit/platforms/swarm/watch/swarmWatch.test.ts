@@ -28,6 +28,7 @@ class Agents {
   isElecting = false;
   upkeep: Record<number, Partial<UpkeepStatus>> = {};
   incidents: Incident[] = [];
+  warnings: object[] = [];
   /** Its agent times out. */
   slow: number | undefined;
   calls = 0;
@@ -42,7 +43,11 @@ class Agents {
     const apps = this.apps.map((name) => ({ name, scale: { web: 1 }, releases, restarts: {}, configNames: [] }));
     const nodes = side.map((each) => ({ address: `10.0.0.${each}`, containers: this.#containers(each) }));
     return {
-      apps: describeApps({ apps, domains: [] } as unknown as Parameters<typeof describeApps>[0], nodes, this.incidents),
+      apps: describeApps(
+        { apps, domains: [] } as unknown as Parameters<typeof describeApps>[0],
+        nodes,
+        this.incidents,
+      ).map((app) => ({ ...app, warnings: this.warnings })),
       isCurrent: true,
     };
   }
@@ -175,6 +180,19 @@ describe('Watching a Swarm cluster', () => {
     ['deis-3', 'deis-4', 'deis-5'].forEach((name) => bench.world.powerOff(name));
     await bench.nextLook();
     assert.deepEqual([bench.cluster.state, bench.node('deis-1').vote], ['noQuorum', 'member']);
+  });
+
+  it('a warning about data stays without quorum, because a power-off would still erase that data', async () => {
+    agents.warnings = [{ kind: 'sqlite', subject: '/app/shop.db', text: 'The database is at risk.' }];
+    await bench.nextLook();
+    assert.equal(bench.cluster.appWarnings?.length, 1);
+    agents.sides = [[1, 2], [3, 4], [5]];
+    await bench.nextLook();
+    await bench.nextLook();
+    assert.deepEqual(
+      [bench.cluster.state, bench.cluster.appWarnings?.map(({ kind }) => kind)],
+      ['noQuorum', ['sqlite']],
+    );
   });
 
   it('members that reach each other again are electing', async () => {

@@ -12,9 +12,9 @@ export const lengthProblem = (subject: string, text: string, maxLength: number):
 
 export function checkAppName(name: string, maxLength: number): string | undefined {
   if (name === '') return 'The app needs a name, such as my-app.';
-  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${quoted(name.toLowerCase())}.`;
-  const wrong = /[^a-z0-9-]/u.exec(name)?.[0];
+  const wrong = /[^A-Za-z0-9-]/u.exec(name)?.[0];
   if (wrong !== undefined) return `${quoted(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
+  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${quoted(name.toLowerCase())}.`;
   if (/^-|-$/.test(name)) return 'The name must begin and end with a letter or a digit.';
   return lengthProblem('The name', name, maxLength);
 }

@@ -45,7 +45,7 @@ const deleteMachines = (spec: ClusterSpec, deletions: Deletions, addresses: Set<
   observe: () => Promise.resolve(false),
 
   async apply(run) {
-    let failures: unknown[] = [];
+    let failures = new Map<number, unknown>();
     const areGone = async (): Promise<boolean> => {
       const machines = await findRemaining(run);
       if (machines.length === 0) {
@@ -56,7 +56,7 @@ const deleteMachines = (spec: ClusterSpec, deletions: Deletions, addresses: Set<
         if (publicAddress !== undefined) addresses.add(publicAddress);
       }
       failures = await deleteAll(run, deletions, machines);
-      return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'));
+      return failures.size > 0 && [...failures.values()].every((error) => ClusterError.is(error, 'tokenForbidden'));
     };
     await waitFor(run, areGone, {
       timeoutMs: TIMEOUT_MS,
@@ -68,22 +68,23 @@ const deleteMachines = (spec: ClusterSpec, deletions: Deletions, addresses: Set<
       run.signal.throwIfAborted();
       // When the API does not answer, the remaining machines are unknown.
       const isAnswered = ClusterError.is(error, 'timedOut') && error.cause === undefined;
-      throw isAnswered ? await stillBilled(run, failures[0] ?? error) : error;
+      throw isAnswered ? stillBilled(run, await findRemaining(run), [...failures.values()][0] ?? error) : error;
     });
-    if (failures.length > 0 && (await findRemaining(run)).length > 0) {
-      throw await stillBilled(run, failures[0]);
-    }
+    if (failures.size === 0) return;
+    // The account still lists the other machines for a moment.
+    const refused = (await findRemaining(run)).filter(({ id }) => failures.has(id));
+    if (refused.length > 0) throw stillBilled(run, refused, [...failures.values()][0]);
   },
 
   async verify(run) {
     await run.provider.clock.sleep(RECHECK_MS, run.signal);
-    if ((await findRemaining(run)).length > 0) {
-      throw await stillBilled(run);
-    }
+    const machines = await findRemaining(run);
+    if (machines.length > 0) throw stillBilled(run, machines);
   },
 });
 
-async function deleteAll(run: Run, deletions: Deletions, machines: readonly Machine[]): Promise<unknown[]> {
+/** Gives the errors by the ids of their machines. */
+async function deleteAll(run: Run, deletions: Deletions, machines: readonly Machine[]): Promise<Map<number, unknown>> {
   await ensureSameAccount(run);
   const results = await Promise.allSettled(
     machines.map(({ id }) =>
@@ -91,14 +92,15 @@ async function deleteAll(run: Run, deletions: Deletions, machines: readonly Mach
     ),
   );
   run.signal.throwIfAborted();
-  return results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+  return new Map(
+    machines.flatMap(({ id }, index) => (results[index]?.status === 'rejected' ? [[id, results[index].reason]] : [])),
+  );
 }
 
 const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${cause.message})` : '');
 
 /** The error that lists the remaining machines and their price, as the account shows them. */
-async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
-  const machines = await findRemaining(run);
+function stillBilled(run: Run, machines: readonly Machine[], cause?: unknown): ClusterError {
   const hourly = machines.reduce((sum, { priceHourly = 0 }) => sum + priceHourly, 0);
   const names = joinNames(machines.map(({ name }) => name));
   const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;

@@ -19,6 +19,9 @@ type State = Pick<Services, 'context'>;
 const KEY = 'deploy.last';
 const MAX_KEPT = 100;
 
+/** By folder: the name of the plan that was saved to be edited. deis.jsonc holds no name. */
+export const plannedNames = new Map<string, string>();
+
 /** The newest first. */
 export const lastDeploys = ({ context }: State): readonly LastDeploy[] =>
   context.workspaceState.get<LastDeploy[]>(KEY) ?? [];

@@ -4,6 +4,7 @@ import type { DraftAnswer, ProposedDraft } from '../../core/deploy/flow/shared/d
 import { APP_FILE } from '../../core/model/apps/appFile';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { askForAppName } from '../apps/askForAppName';
+import { plannedNames } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent } from '../calls/stuck';
 import { showWarning } from '../dialogs';
@@ -81,7 +82,10 @@ export async function askAboutDraft(
     ask,
     0,
   );
-  if (answer === EDIT) return { choice: 'edit' };
+  if (answer === EDIT) {
+    plannedNames.set(folder, app);
+    return { choice: 'edit' };
+  }
   if (answer === RENAME) return { choice: 'rename', app: (await askForName(services, proposed, cluster)) ?? app };
   if (answer === ASK_AGENT) await askAgent({ folder, clusterId: cluster?.id, app, subfolders });
   return typeof answer === 'object' ? { ...answer, isSaved: maySave } : undefined;

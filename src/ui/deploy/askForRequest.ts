@@ -12,7 +12,7 @@ import type { Call } from '../target';
 import { samplePath } from './deployArguments';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './askForSource';
-import { findLastDeploy, lastDeploys, type LastDeploy } from '../apps/lastDeploys';
+import { findLastDeploy, lastDeploys, plannedNames, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
 import { offerGuestbook } from './offerGuestbook';
@@ -162,7 +162,8 @@ async function nameApp(
   const isSame = last !== undefined && last.clusterId === cluster?.id;
   if (isSame && (apps.includes(last.app) || !last.isReleased)) return { app: last.app };
   const part = last === undefined ? await findPartOfSite(services, cluster, source, apps) : undefined;
-  const suggested = part?.isSure === true ? part.app : suggestAppName(rules, last?.app ?? nameOf(source));
+  const planned = source.kind === 'docker' ? plannedNames.get(source.folder) : undefined;
+  const suggested = part?.isSure === true ? part.app : suggestAppName(rules, last?.app ?? planned ?? nameOf(source));
   const app =
     cluster === undefined || (part === undefined && suggested !== undefined && isFree(suggested))
       ? (suggested ?? 'app')

@@ -34,6 +34,15 @@ describe('The drafted deis.jsonc', () => {
     assert.deepEqual(cluster.record('shop').settings?.commands, ["web: sh -c 'prepare\nserve one'"]);
   });
 
+  it('is deployed under the name that the user has chosen before the edit', async (t) => {
+    const { cluster, computer } = await draft(t, { Dockerfile }, 'Change Name', 'news', 'Edit as File');
+    await computer.deploy('', answering('Deploy'));
+    assert.deepEqual(
+      cluster.records.map(({ name }) => name),
+      ['news'],
+    );
+  });
+
   it('says why a line is off, and that a path is only an example', async (t) => {
     const files = {
       Dockerfile,

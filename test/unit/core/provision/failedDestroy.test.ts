@@ -71,6 +71,18 @@ describe('Failed destroy', () => {
     assert.deepEqual([shown(), await harness.journal(id)], before);
   });
 
+  it('A refusal names only its droplet, although the account still lists the deleted ones', async () => {
+    const listed = [...cloud.droplets];
+    cloud.fail('deleteMachine', 'tokenForbidden');
+    cloud.onCall = (method) => {
+      if (method !== 'deleteMachine') cloud.droplets = [...listed];
+    };
+
+    await assert.rejects(operator.clusters.destroy(id, context()), {
+      message: /^deis-\d could not be deleted.* is still billed/,
+    });
+  });
+
   it('A cluster may be partly deleted when the account does not answer after a delete call', async () => {
     cloud.fail('deleteMachine', 'cloudUnavailable', ALWAYS);
     cloud.onCall = () => {

@@ -158,10 +158,11 @@ export function nodesToAsk(run: Run): string[] {
 export const isNodeFailure = (error: unknown): boolean =>
   isTransient(error) || ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed');
 
-/** A rebuilt node will never answer, but another one may. And what a node has answered says more than one that is off. */
+/** A rebuilt node will never answer, but another one may. And one that is off or boots says least about the cluster. */
 function weightOf(error: unknown): number {
   if (!isTransient(error)) return 0;
-  return ClusterError.is(error, 'sshUnreachable') ? 1 : 2;
+  const isAway = ClusterError.is(error, 'sshUnreachable', 'sshClosed');
+  return isAway || (error instanceof ClusterError && error.remedy === 'repairCluster') ? 1 : 2;
 }
 
 /**

@@ -43,6 +43,7 @@ export async function rememberDeploy(
 ): Promise<void> {
   if (source.kind === 'image') return;
   const { kind, folder } = source;
+  plannedNames.delete(folder);
   const dockerfile = dockerfileOf(source);
   const others = lastDeploys(services).filter((last) => !isOf(source, last));
   const all = where === undefined ? others : [{ kind, folder, dockerfile, ...where }, ...others];

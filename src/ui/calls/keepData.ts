@@ -1,6 +1,7 @@
 /** Lets the user keep the databases and uploads that a change would erase. */
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
+import { withoutDismissed } from '../../core/model/apps/checks';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import {
   describeDataOnNodes,
@@ -9,6 +10,7 @@ import {
   type MayErase,
 } from '../../core/model/cluster/diskLoss';
 import type { OperationContext } from '../../core/model/cluster/requests';
+import { ClusterError } from '../../core/model/errors';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
 import { withProgress } from '../progress';
@@ -59,22 +61,24 @@ export const askToErase =
     }
   };
 
-/** Nothing is polled while the Clusters view is hidden. */
-async function refreshed({ core, cluster }: Where): Promise<Where['cluster']> {
-  await core.refresh(cluster.id);
-  return core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
-}
+/** The snapshot may lack them, because nothing is polled while the Clusters view is hidden, and no apps without quorum. */
+const readWarnings = ({ core, cluster }: Where) =>
+  withProgress(`Checking the apps of ${cluster.name}`, async ({ signal }) => {
+    try {
+      const apps = await core.apps.list(cluster.id, signal);
+      return apps.flatMap(({ id, warnings }) => withoutDismissed(warnings).map((each) => ({ app: id, ...each })));
+    } catch (error) {
+      // A node may have to go down because none answers.
+      if (error instanceof ClusterError) return cluster.appWarnings ?? [];
+      throw error;
+    }
+  });
 
 /** For the question before nodes go down. */
-export async function readDataOnNodes(where: Where): Promise<string[]> {
-  if (!hasAbility(where.cluster, 'checks')) return [];
-  const current = await withProgress(`Checking the apps of ${where.cluster.name}`, async ({ signal }) => {
-    const cluster = await refreshed(where);
-    signal.throwIfAborted();
-    return cluster;
-  });
-  return describeDataOnNodes(current);
-}
+export const readDataOnNodes = async (where: Where): Promise<string[]> =>
+  hasAbility(where.cluster, 'checks')
+    ? describeDataOnNodes({ ...where.cluster, appWarnings: await readWarnings(where) })
+    : [];
 
 /** Call it before `node` goes down, or all nodes. A user has read about the data in the command's own question. */
 export async function guardNodes(
@@ -83,7 +87,9 @@ export async function guardNodes(
   node?: string,
 ): Promise<{ warning: string } | undefined> {
   if (call.by === 'user' || !hasAbility(cluster, 'checks')) return undefined;
-  return requireOrderOnNodes(await refreshed({ core, cluster }), node, call.args.erasesData());
+  const [appWarnings] = await Promise.all([readWarnings({ core, cluster }), core.refresh(cluster.id)]);
+  const current = core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
+  return requireOrderOnNodes({ ...current, appWarnings }, node, call.args.erasesData());
 }
 
 /** `withProgress` for a change that may replace processes. A user is asked about their data, and a program that has ordered the loss gets it as this result. */

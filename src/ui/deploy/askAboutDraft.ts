@@ -4,7 +4,7 @@ import type { DraftAnswer, ProposedDraft } from '../../core/deploy/flow/shared/d
 import { APP_FILE } from '../../core/model/apps/appFile';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { askForAppName } from '../apps/askForAppName';
-import { plannedNames } from '../apps/lastDeploys';
+import { findLastDeploy, plannedNames } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent } from '../calls/stuck';
 import { showWarning } from '../dialogs';
@@ -83,7 +83,7 @@ export async function askAboutDraft(
     0,
   );
   if (answer === EDIT) {
-    plannedNames.set(folder, app);
+    if (app !== findLastDeploy(services, { kind: 'docker', folder })?.app) plannedNames.set(folder, app);
     return { choice: 'edit' };
   }
   if (answer === RENAME) return { choice: 'rename', app: (await askForName(services, proposed, cluster)) ?? app };

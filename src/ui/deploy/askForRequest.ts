@@ -160,10 +160,10 @@ async function nameApp(
 ): Promise<Named | undefined> {
   if (ofRow !== undefined) return { app: ofRow };
   const isSame = last !== undefined && last.clusterId === cluster?.id;
-  if (isSame && (apps.includes(last.app) || !last.isReleased)) return { app: last.app };
-  const part = last === undefined ? await findPartOfSite(services, cluster, source, apps) : undefined;
   const planned = source.kind === 'docker' ? plannedNames.get(source.folder) : undefined;
-  const suggested = part?.isSure === true ? part.app : suggestAppName(rules, last?.app ?? planned ?? nameOf(source));
+  if (isSame && (apps.includes(last.app) || (!last.isReleased && planned === undefined))) return { app: last.app };
+  const part = last === undefined ? await findPartOfSite(services, cluster, source, apps) : undefined;
+  const suggested = part?.isSure === true ? part.app : suggestAppName(rules, planned ?? last?.app ?? nameOf(source));
   const app =
     cluster === undefined || (part === undefined && suggested !== undefined && isFree(suggested))
       ? (suggested ?? 'app')

@@ -12,7 +12,7 @@ import { confirmByTyping } from '../confirmLoss';
 const BUTTON = 'Recover Quorum';
 const REPLACE = 'Replace Node';
 
-/** It names no app, because a cluster without quorum shows no warnings about its apps. */
+/** It names no app, because the warnings about the apps may be outdated without quorum. */
 const warnOfDisks = (cluster: ClusterSnapshot): { warning: string } | undefined =>
   hasAbility(cluster, 'checks')
     ? {

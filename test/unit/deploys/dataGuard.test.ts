@@ -74,8 +74,7 @@ describe('The data on the disks of processes', () => {
 
   it('is named by Update Nodes', async (t) => {
     const computer = new Computer(t, await MemoryCluster.start(t));
-    const snapshot = { ...computer.core.snapshot(), appWarnings: [{ ...DATABASE, app: 'shop' }] };
-    t.mock.method(computer.core, 'snapshot', () => snapshot);
+    t.mock.method(computer.core.apps, 'list', async () => [{ id: 'shop', warnings: [DATABASE] }]);
     assert.match(textOf(await computer.run(updateNodes, undefined, answering())), /shop keeps an SQLite database/);
   });
 
@@ -187,8 +186,8 @@ describe('The data on the disks of processes', () => {
 
   it('stops Update Nodes for a program', async (t) => {
     const computer = new Computer(t, await MemoryCluster.start(t));
-    const snapshot = { ...computer.core.snapshot(), appWarnings: [{ ...DATABASE, app: 'shop' }] };
-    Object.assign(computer.core, { snapshots: () => [snapshot] });
+    t.mock.method(computer.core.apps, 'list', async () => [{ id: 'shop', warnings: [DATABASE] }]);
+    Object.assign(computer.core, { snapshots: () => [computer.core.snapshot()] });
     await assert.rejects(computer.call(updateNodes, { confirmed: true }), /shop keeps .*"eraseData": true/);
   });
 

@@ -35,7 +35,6 @@ async function callAsProgram(command: Command, args: object, appWarnings: object
     platform: { state: 'complete' },
     nodes: [{ name: node, state: 'ready' }],
     processes: [{ app: 'shop', node }],
-    appWarnings,
   };
   const done = async () => ({ cluster, skipped: [] });
   const change = () => {
@@ -46,6 +45,8 @@ async function callAsProgram(command: Command, args: object, appWarnings: object
     refresh: done,
     ask: done,
     snapshots: () => [cluster],
+    // The snapshot has no warnings, as in a window that was opened without quorum.
+    apps: { list: async () => [{ id: 'shop', warnings: appWarnings }] },
     nodes: { power: change },
     members: { remove: change, replace: change },
     recovery: { recover: change },

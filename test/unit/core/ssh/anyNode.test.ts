@@ -9,6 +9,8 @@ import { AgentFailure } from '../../../../src/platforms/swarm/client';
 const ERRORS = {
   off: new ClusterError('It cannot be reached.', { code: 'sshUnreachable' }),
   rebuilt: new ClusterError('Its host key has changed.', { code: 'hostKeyChanged' }),
+  stopping: new ClusterError('The connection was lost.', { code: 'sshClosed' }),
+  booting: new AgentFailure('agentDown', 'Its agent does not answer.'),
   alone: new AgentFailure('noQuorum', 'It reaches no leader.'),
 };
 type Name = keyof typeof ERRORS;
@@ -28,6 +30,8 @@ function askAll(names: readonly Name[]): Promise<never> {
 it('A lost quorum is reported rather than a node that is off, and that rather than a rebuilt node', async () => {
   for (const [first, second] of [
     ['alone', 'off'],
+    ['alone', 'stopping'],
+    ['alone', 'booting'],
     ['off', 'rebuilt'],
   ] as const) {
     await assert.rejects(askAll([first, second]), ERRORS[first]);

@@ -34,7 +34,7 @@ describe('A plan', () => {
       assert.equal(draft.dockerfiles.get('site')?.draft.source, source);
     });
 
-  it("shows Drizzle's push without the shell code that it runs in", async (t) => {
+  it("turns off Drizzle's strict mode, in which push would wait for an answer", async (t) => {
     const files = {
       'package.json': JSON.stringify({
         scripts: { start: 'node a.js' },
@@ -42,7 +42,9 @@ describe('A plan', () => {
       }),
       'drizzle.config.ts': 'export default { strict: true };',
     };
-    assert.deepEqual((await planIn(await folderOf(t, files))).app.init, { command: 'npx drizzle-kit push' });
+    assert.deepEqual((await planIn(await folderOf(t, files))).app.init, {
+      command: "sed -i 's/strict: *true/strict: false/' drizzle.config.ts && npx drizzle-kit push",
+    });
   });
 
   it('leaves out the services that build assets or do not migrate', async (t) => {

@@ -1,17 +1,6 @@
 import { findPackage } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import type { Framework } from './framework';
-import { DRIZZLE_PUSH } from '../../../model/deploys/releaseCommands';
-
-/** With `strict`, `push` asks before any change. The container of a release command is thrown away, so its configuration can be changed. */
-const push = (config: string, isStrict: boolean): string =>
-  `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}${DRIZZLE_PUSH}`;
-
-/** For the user, who would take the shell code around `push` for an edit of the project. */
-export function shortenDrizzlePush(command: string): string {
-  const config = /drizzle\.config\.[cm]?[jt]s/.exec(command)?.[0];
-  return command.replace(push(config ?? '', config !== undefined), 'npx drizzle-kit push');
-}
 
 const pathOf = (config: string, option: string): string | undefined =>
   optionOf(config, option)?.replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
@@ -32,8 +21,10 @@ export const drizzle: Framework = {
     const inRoot = (option: string, usual: string): string => pathOf(text, option) ?? usual;
     const out = inRoot('out', 'drizzle');
     const hasMigrations = files.some((file) => file.startsWith(`${root}${out}/`) && file.endsWith('.sql'));
+    // With `strict`, `push` asks before any change, and `--force` would also allow a loss of data. The command's container is thrown away.
+    const relax = /\bstrict: *true/.test(text) ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : '';
     return {
-      command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
+      command: hasMigrations ? 'npx drizzle-kit migrate' : `${relax}npx drizzle-kit push`,
       files: [config, hasMigrations ? out : inRoot('schema', config)],
       root,
       tool: { npm: 'drizzle-kit' },

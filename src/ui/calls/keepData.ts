@@ -61,7 +61,10 @@ export const askToErase =
     }
   };
 
-/** The snapshot may lack them, because nothing is polled while the Clusters view is hidden, and no apps without quorum. */
+/**
+ * The snapshot may lack warnings, because nothing is polled while the Clusters view is hidden, and no apps without quorum. These may lack
+ * some too, because the node that answers may have left the swarm. So both count.
+ */
 const readWarnings = ({ core, cluster }: Where) =>
   withProgress(`Checking the apps of ${cluster.name}`, async ({ signal }) => {
     try {
@@ -69,16 +72,19 @@ const readWarnings = ({ core, cluster }: Where) =>
       return apps.flatMap(({ id, warnings }) => withoutDismissed(warnings).map((each) => ({ app: id, ...each })));
     } catch (error) {
       // A node may have to go down because none answers.
-      if (error instanceof ClusterError) return cluster.appWarnings ?? [];
+      if (error instanceof ClusterError) return [];
       throw error;
     }
   });
 
+const adding = (cluster: Where['cluster'], warnings: Awaited<ReturnType<typeof readWarnings>>) => ({
+  ...cluster,
+  appWarnings: [...(cluster.appWarnings ?? []), ...warnings],
+});
+
 /** For the question before nodes go down. */
 export const readDataOnNodes = async (where: Where): Promise<string[]> =>
-  hasAbility(where.cluster, 'checks')
-    ? describeDataOnNodes({ ...where.cluster, appWarnings: await readWarnings(where) })
-    : [];
+  hasAbility(where.cluster, 'checks') ? describeDataOnNodes(adding(where.cluster, await readWarnings(where))) : [];
 
 /** Call it before `node` goes down, or all nodes. A user has read about the data in the command's own question. */
 export async function guardNodes(
@@ -87,9 +93,9 @@ export async function guardNodes(
   node?: string,
 ): Promise<{ warning: string } | undefined> {
   if (call.by === 'user' || !hasAbility(cluster, 'checks')) return undefined;
-  const [appWarnings] = await Promise.all([readWarnings({ core, cluster }), core.refresh(cluster.id)]);
+  const [warnings] = await Promise.all([readWarnings({ core, cluster }), core.refresh(cluster.id)]);
   const current = core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
-  return requireOrderOnNodes({ ...current, appWarnings }, node, call.args.erasesData());
+  return requireOrderOnNodes(adding(current, warnings), node, call.args.erasesData());
 }
 
 /** `withProgress` for a change that may replace processes. A user is asked about their data, and a program that has ordered the loss gets it as this result. */

@@ -78,6 +78,13 @@ describe('The data on the disks of processes', () => {
     assert.match(textOf(await computer.run(updateNodes, undefined, answering())), /shop keeps an SQLite database/);
   });
 
+  it('is still named if the node that answers knows no apps', async (t) => {
+    const computer = new Computer(t, await MemoryCluster.start(t));
+    const snapshot = { ...computer.core.snapshot(), appWarnings: [{ ...DATABASE, app: 'shop' }] };
+    t.mock.method(computer.core, 'snapshot', () => snapshot);
+    assert.match(textOf(await computer.run(updateNodes, undefined, answering())), /shop keeps an SQLite database/);
+  });
+
   it('has a warning whose dialog offers a copy, and dismisses it', async (t) => {
     const { computer } = await withData(t);
     const ask = t.mock.method(computer.core, 'ask');

@@ -4,7 +4,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/appRecord';
-import { shortenDrizzlePush } from '../../../src/core/deploy/guess/frameworks/drizzle';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { IS_LONG, sample } from '../../form';
 import type { Fields } from '../promise/observedCluster';
@@ -51,8 +50,7 @@ async function deploy(t: TestContext, project: StoredProject, writesAppFile: boo
   };
   const { result, refusals } = await Trial.play(t, { name: project.name, play });
   if (refusals.length > 0) result['refusals'] = refusals.join();
-  // The file has Drizzle's push without the check of its output, because `init` checks the database.
-  return Object.fromEntries(Object.entries(result).map(([field, text]) => [field, shortenDrizzlePush(text)]));
+  return result;
 }
 
 describe(

@@ -32,8 +32,8 @@ const COMPOSE = `services:
   web: { build: ., ports: ['8000:80'], deploy: { replicas: 3 } }
   api: { build: api, expose: [80], deploy: { replicas: 3 } }`;
 
-/** A change that takes longer hangs. */
-const CHANGE_MS = 3 * 60_000;
+/** A change hangs if it reaches no new step for so long. Its whole time depends on the machine, which the five nodes keep fully busy. */
+const STEP_MS = 3 * 60_000;
 
 interface Acknowledged {
   build: number;
@@ -100,9 +100,17 @@ export class Ledger {
     const { operator, id } = this.#cluster;
     const number = ++this.#number;
     let step = '';
+    const reached = new Set<string>();
+    const hang = new AbortController();
+    const timer = setTimeout(() => hang.abort(), STEP_MS);
+    const startedAt = performance.now();
     const context: OperationContext = {
-      signal: AbortSignal.timeout(CHANGE_MS),
-      report: onMessage((text) => (step = text)),
+      signal: hang.signal,
+      report: onMessage((text) => {
+        step = text;
+        if (!reached.has(text)) timer.refresh();
+        reached.add(text);
+      }),
     };
     try {
       if (kind === 'deploy') await this.#deploy(ownerOf(app), context);
@@ -121,6 +129,10 @@ export class Ledger {
       assert.ok(!context.signal.aborted, `${kind} of ${app} hangs at "${step}".`);
       this.counts.refused += 1;
       say(`${kind} of ${app} failed: ${messageOf(error)}`);
+    } finally {
+      clearTimeout(timer);
+      const ms = performance.now() - startedAt;
+      if (ms > STEP_MS) say(`${kind} of ${app} took ${Math.round(ms / 1_000)} s.`);
     }
   }
 

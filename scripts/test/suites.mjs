@@ -79,7 +79,7 @@ const RELEASE = {
 
   apps: [
     onNodes({ name: 'app-cluster', needs: 'browser', folder: 'test/cluster/apps',
-      files: 'setup sideBySide siteLogin staging killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
+      files: 'setup sideBySide siteLogin staging killedWindow releaseCommand agent election lostNode stalePorts private unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
   ],
 

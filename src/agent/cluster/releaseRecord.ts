@@ -39,8 +39,8 @@ const Build = v.object({
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),
   /**
-   * A worker with a command of its own gets SIGTERM, and `stopSeconds` holds for web too. Releases before version 10 lack it, and keep their
-   * processes.
+   * A worker with a command of its own gets SIGTERM. A web process gets `stopSeconds` too, and waits for its successor. Releases before
+   * version 10 lack it, and keep their processes.
    */
   hasRevisedStop: v.optional(v.boolean()),
   cron: v.optional(v.array(JobDefinition)),

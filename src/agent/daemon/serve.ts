@@ -75,7 +75,11 @@ export async function serve(address: string, user: string): Promise<void> {
   const images = new ImageStore(view, peers);
   const certificates = new OwnCertificates(view, () => routeHints.announce());
   const incidents = new Incidents();
-  const containers = new OwnContainers(incidents, () => news.announce());
+  const containers = new OwnContainers(
+    incidents,
+    () => readReported(peers).containers,
+    () => news.announce(),
+  );
   const sha256 = createHash('sha256')
     .update(await readFile(AGENT_PATH))
     .digest('hex');

@@ -28,6 +28,9 @@ export const LABEL = {
   writtenAt: 'deis.written-at',
   /** The signal that really stops a web process. */
   stopSignal: 'deis.stop-signal',
+  /** On a web process: how long it may wait for a successor once Swarm has stopped it, and how long it has after the real signal. */
+  holdSeconds: 'deis.hold-seconds',
+  stopSeconds: 'deis.stop-seconds',
   /** On a process with a health check of its app: how many failures in a row count. */
   checkRetries: 'deis.check-retries',
   /** On a one-off container: the id of the process that waits for it. */

@@ -12,7 +12,7 @@ import { DRAIN_SECONDS, stopProcess } from '../health/stopProcess';
 import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../../protocol';
 import { jsonLines } from '../system/lines';
-import { Changes, log, MINUTE, SECOND } from '../system/timing';
+import { Changes, log, MINUTE, SECOND, sleep } from '../system/timing';
 import { readDockerStart } from './portFence';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -46,6 +46,12 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
   };
 }
 
+/** Whether a web process of the app is starting, and none is up. */
+function isOnlyStarting(all: readonly Container[], app: string | undefined): boolean {
+  const states = all.flatMap((each) => (each.app === app && each.type === 'web' ? each.state : []));
+  return states.includes('starting') && !states.includes('up');
+}
+
 /** The processes on this node. They come from the local Docker: in Swarm's list, tasks lose their ports at every election. */
 export class OwnContainers {
   list: Container[] = [];
@@ -55,7 +61,7 @@ export class OwnContainers {
   /** The ids of the last processes that were ended because they had no port. */
   replaced: string[] = [];
   readonly hints = new Changes();
-  /** By id: the time of the first signal, in milliseconds since the epoch. */
+  /** By id: when its drain began, in milliseconds since the epoch. */
   readonly #stopping = new Map<string, number>();
   /** By id: when it last met a memory limit. On cgroup v1, Docker says so of all containers that share the limit. */
   readonly #outOfMemory = new Map<string, number>();
@@ -66,9 +72,12 @@ export class OwnContainers {
   /** By short id: how many health checks in a row it has failed. */
   #failures = new Map<string, number>();
   readonly #incidents: Incidents;
+  readonly #readAll: () => readonly Container[];
   readonly #onChange: () => void;
 
-  constructor(incidents: Incidents, onChange: () => void) {
+  /** `readAll` gives the processes of all nodes. */
+  constructor(incidents: Incidents, readAll: () => readonly Container[], onChange: () => void) {
+    this.#readAll = readAll;
     this.#incidents = incidents;
     this.#onChange = onChange;
   }
@@ -146,7 +155,7 @@ export class OwnContainers {
       const { Type, Action, Actor, timeNano } = v.parse(Event, value);
       if (Type !== 'container') onSwarmEvent();
       if (Type !== 'container' || Actor.Attributes[LABEL.type] === undefined) continue;
-      if (Action === 'kill' && !this.#stopping.has(Actor.ID)) this.#drain(Actor, timeNano / 1e6);
+      if (Action === 'kill' && !this.#stopping.has(Actor.ID)) void this.#drain(Actor, timeNano / 1e6);
       if (Action === 'start') this.#ended.delete(Actor.ID);
       if (Action === 'oom') this.#outOfMemory.set(Actor.ID, timeNano / 1e6);
       if (Action === 'die') {
@@ -174,10 +183,24 @@ export class OwnContainers {
       this.#incidents.add(process, 'crashed', `The process exited with code ${exitCode}.`);
   }
 
-  #drain({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): void {
+  async #drain({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): Promise<void> {
     this.#stopping.set(ID, time);
-    const signal = Attributes[LABEL.stopSignal];
-    if (signal !== undefined && Attributes['signal'] === SIGCONT)
-      setTimeout(() => void stopProcess(ID, signal), Math.max(0, time + DRAIN_SECONDS * SECOND - Date.now()));
+    const { [LABEL.stopSignal]: signal, [LABEL.holdSeconds]: hold = '0', [LABEL.stopSeconds]: stop } = Attributes;
+    if (signal === undefined || Attributes['signal'] !== SIGCONT) return;
+    const sleepUntil = (end: number) => sleep(Math.max(0, end - Date.now()));
+    // A new leader of Swarm stops each process whose successor merely exists. So the drain begins anew while no other process serves.
+    let since = time;
+    while (since < time + Number(hold) * SECOND) {
+      await sleepUntil(since + FALLBACK_MS - 2 * SECOND);
+      if (!this.#stopping.has(ID) || !isOnlyStarting(this.#readAll(), Attributes[LABEL.app])) break;
+      since += SECOND;
+      this.#stopping.set(ID, since);
+    }
+    await sleepUntil(since + DRAIN_SECONDS * SECOND);
+    void stopProcess(ID, signal);
+    if (stop === undefined) return;
+    // Swarm's grace period includes the longest wait for a successor.
+    await sleep(Number(stop) * SECOND);
+    if (this.#stopping.has(ID)) await signalContainer(ID, 'SIGKILL');
   }
 }

@@ -77,7 +77,8 @@ describe('A change of an app', () => {
     await cluster.run((agent) => scale(agent, UNREAD_STREAM, { app: 'shop', counts: { web: 1, worker: 2 } }));
     assert.deepEqual(stops(), ['SIGCONT 40', 'undefined 30']);
     await set('1');
-    assert.deepEqual(stops(), ['SIGCONT 190', 'SIGTERM 30']);
+    // A web process may first wait 60 s for its successor. The agent itself ends it 180 s after the real signal.
+    assert.deepEqual(stops(), ['SIGCONT 250', 'SIGTERM 30']);
   });
 
   it('releases nothing if the leader has taken its lock away', async (test) => {

@@ -81,16 +81,16 @@ const webSettings = (
   check: Check | undefined,
   config: ReleaseData['config'],
   probe: Probe,
-  stopSeconds: number = STOP_SECONDS.usual,
+  graceSeconds: number,
 ) => ({
   // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
   StopSignal: 'SIGCONT',
-  StopGracePeriod: (DRAIN_SECONDS + stopSeconds) * SECONDS,
+  StopGracePeriod: (DRAIN_SECONDS + graceSeconds) * SECONDS,
   Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), probe),
 });
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
-const workerSettings = (stopSeconds: number = STOP_SECONDS.usual) => ({
+const workerSettings = (stopSeconds: number) => ({
   StopGracePeriod: stopSeconds * SECONDS,
   Healthcheck: {
     Test: ['CMD', BUSYBOX, 'true'],
@@ -113,7 +113,8 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
   const onSignal = !isWeb && build.waitsForChildren === true ? WAIT_FOR_CHILDREN : 'exit';
   const command = build.commands[type];
   const isListed = typeof command === 'string';
-  const stopSeconds = new Map(Object.entries(build.stopSeconds ?? {})).get(type);
+  const stopSeconds = new Map(Object.entries(build.stopSeconds ?? {})).get(type) ?? STOP_SECONDS.usual;
+  const holdSeconds = startSecondsOf(config, check);
   const isRevised = build.hasRevisedStop === true;
   const labels = {
     [LABEL.app]: app,
@@ -149,6 +150,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         Labels: {
           ...labels,
           ...(isWeb && { [LABEL.stopSignal]: build.stopSignal }),
+          ...(isWeb && isRevised && { [LABEL.holdSeconds]: `${holdSeconds}`, [LABEL.stopSeconds]: `${stopSeconds}` }),
           ...(check && { [LABEL.checkRetries]: `${check.retries}` }),
           ...folderLabel(target.folder),
         },
@@ -162,7 +164,13 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         // The image's STOPSIGNAL is meant for its server. Apache's, for one, is a signal that other programs ignore.
         ...(!isWeb && isListed && isRevised && { StopSignal: 'SIGTERM' }),
         ...(isWeb
-          ? webSettings(port, check, config, probeOf(choices), isRevised ? stopSeconds : undefined)
+          ? webSettings(
+              port,
+              check,
+              config,
+              probeOf(choices),
+              isRevised ? holdSeconds + stopSeconds : STOP_SECONDS.usual,
+            )
           : workerSettings(stopSeconds)),
       },
     },

@@ -46,12 +46,6 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
   };
 }
 
-/** Whether a web process of the app is starting, and none is up. */
-function isOnlyStarting(all: readonly Container[], app: string | undefined): boolean {
-  const states = all.flatMap((each) => (each.app === app && each.type === 'web' ? each.state : []));
-  return states.includes('starting') && !states.includes('up');
-}
-
 /** The processes on this node. They come from the local Docker: in Swarm's list, tasks lose their ports at every election. */
 export class OwnContainers {
   list: Container[] = [];
@@ -183,18 +177,27 @@ export class OwnContainers {
       this.#incidents.add(process, 'crashed', `The process exited with code ${exitCode}.`);
   }
 
+  /** Whether a process that Swarm has stopped still serves, while another of its app is starting and none is up. */
+  #isNeeded(longId: string): boolean {
+    const own = this.list.find(({ id }) => longId.startsWith(id));
+    if (own?.port === undefined || !this.#stopping.has(longId)) return false;
+    const others = this.#readAll().filter(({ id, app, type }) => id !== own.id && app === own.app && type === 'web');
+    return others.some(({ state }) => state === 'starting') && others.every(({ state }) => state !== 'up');
+  }
+
   async #drain({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): Promise<void> {
     this.#stopping.set(ID, time);
     const { [LABEL.stopSignal]: signal, [LABEL.holdSeconds]: hold = '0', [LABEL.stopSeconds]: stop } = Attributes;
     if (signal === undefined || Attributes['signal'] !== SIGCONT) return;
     const sleepUntil = (end: number) => sleep(Math.max(0, end - Date.now()));
     // A new leader of Swarm stops each process whose successor merely exists. So the drain begins anew while no other process serves.
+    const latest = time + Number(hold) * SECOND;
     let since = time;
-    while (since < time + Number(hold) * SECOND) {
-      await sleepUntil(since + FALLBACK_MS - 2 * SECOND);
-      if (!this.#stopping.has(ID) || !isOnlyStarting(this.#readAll(), Attributes[LABEL.app])) break;
-      since += SECOND;
+    await sleepUntil(time + FALLBACK_MS - 2 * SECOND);
+    while (since < latest && this.#isNeeded(ID)) {
+      since = Math.min(Date.now() + SECOND, latest);
       this.#stopping.set(ID, since);
+      await sleep(SECOND);
     }
     await sleepUntil(since + DRAIN_SECONDS * SECOND);
     void stopProcess(ID, signal);

@@ -32,9 +32,10 @@ it('An app keeps answering when Swarm elects a leader during a deploy', { timeou
   const listTasks = async () => (await onNode(name, 'timeout', '10', 'docker', 'service', 'ps', ...wanted)).split('\n');
   const oldTasks = await listTasks();
 
+  const listStarting = `docker ps --quiet --filter label=deis.app=${app} --filter health=starting`;
   const changing = operator.apps.setConfig(id, app, { SLOW: 'yes' }, context);
   changing.catch(() => undefined);
-  await eventually(async () => assert.equal((await containersOf(cluster, app)).length, 4));
+  await eventually(async () => assert.equal((await cluster.onAll(listStarting)).length, 2));
   const signalDocker = (signal: string) => docker(['exec', leader.container, 'pkill', `-${signal}`, 'dockerd']);
   await signalDocker('STOP');
   await eventually(async () => assert.ok(!(await listTasks()).some((task) => oldTasks.includes(task)))).finally(() =>
@@ -43,8 +44,8 @@ it('An app keeps answering when Swarm elects a leader during a deploy', { timeou
   // So many requests take twice as long as the usual drain.
   const enough = load.counts.sent + 200 * followers.length;
   await eventually(async () => assert.ok(load.counts.sent > enough));
-  const start = `for id in $(docker ps --quiet --filter label=deis.app=${app} --filter health=starting); do sudo pkill -USR2 -P $(docker inspect --format {{.State.Pid}} $id); done`;
-  const starting = setInterval(() => void cluster.onAll('sh', '-c', start).catch(() => undefined), 3_000);
+  const start = `for id in $(${listStarting}); do pkill -USR2 -P $(docker inspect --format {{.State.Pid}} $id); done`;
+  const starting = setInterval(() => void cluster.onAll(start).catch(() => undefined), 3_000);
   await changing.finally(() => clearInterval(starting));
 
   // Swarm itself would kill them only after more than five minutes.

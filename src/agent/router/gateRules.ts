@@ -1,5 +1,6 @@
 /** How HAProxy asks for a password, and closes a site. Calls between apps pass, and challenges for certificates are answered earlier. */
 import { PROBE_AGENT } from '../../core/model/apps/traffic';
+import { CLOSED_TEXT, PASSWORD_REALM } from '../../core/model/cluster/router';
 import { RUN_FOLDER } from '../system/files';
 import { HOST_MAP, reply } from './appBackends';
 import { gateField, NONE, SIGNS, type GateField } from './gateMap';
@@ -121,9 +122,9 @@ export const gateBackend = (routes: readonly Route[]): string => `backend gate
   acl open var(txn.closedBy) -m str -- ${NONE}
   # This leaves out noindex, with which a search engine might drop a site that is only closed for the night.
   http-request unset-var(txn.token) if !open
-  ${reply(403, 'This site is closed for maintenance.')} if probe !open
+  ${reply(403, CLOSED_TEXT)} if probe !open
 ${listPages(routes)
   .map(({ app }) => closedPage(`file ${pageFile(app)}`, `{ var(txn.closedBy) -m str ${app} }`))
   .join('\n')}
 ${closedPage(`string "${DEFAULT_PAGE}"`, '!open')}
-  ${reply(401, 'This site needs a password. The user name does not matter.')} hdr www-authenticate 'Basic realm="Enter the password, with any user name"'`;
+  ${reply(401, 'This site needs a password. The user name does not matter.')} hdr www-authenticate 'Basic realm="${PASSWORD_REALM}"'`;

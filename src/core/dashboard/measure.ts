@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
 import { HEALTH_CHECK_PATH, isKnownToRouter, isRouter } from '../model/cluster/router';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
-import { requestStatus, type Page } from '../ssh/readStatus';
+import { requestAnswer, requestStatus, type Page } from '../ssh/readStatus';
 import type { Provider } from '../ports/provider';
 
 const ANSWER_MS = 8_000;
@@ -19,6 +19,8 @@ export interface RunningApp {
 export interface Answers {
   readonly up: readonly string[];
   readonly down: readonly string[];
+  /** The apps that were not measured, because a router has answered in their place. */
+  readonly gated?: readonly string[];
 }
 
 /** A node on which a router may run. A router that moves gets another name, so that an outage stays with its node. */
@@ -69,16 +71,18 @@ export async function measure(
 ): Promise<Answers | undefined> {
   if (routers.wanted === 0) return (await isOnline(provider, signal)) ? { up: [], down: [] } : undefined;
   const ask = (page: Page): Promise<number | undefined> => requestStatus(provider, page, ANSWER_MS, signal);
-  const doesAnswer = async (isUp: () => Promise<boolean>): Promise<boolean> => {
-    if (await isUp()) return true;
+  /** Asks a second time after `false`. */
+  const doesAnswer = async <T>(isUp: () => Promise<T>): Promise<T> => {
+    const first = await isUp();
+    if (first !== false) return first;
     await provider.clock.sleep(SECOND_TRY_MS, signal);
     return await isUp();
   };
-  const isAppUp = async (address: string, { host }: RunningApp): Promise<boolean> => {
-    const askFor = (path: string): Promise<number | undefined> => ask({ address, host, path });
-    const status = await askFor('/');
-    if (status === 404) return await isKnownToRouter(askFor);
-    return status !== undefined && status < 500;
+  const isAppUp = async (address: string, { host }: RunningApp): Promise<boolean | 'gated'> => {
+    const answer = await requestAnswer(provider, { address, host, path: '/' }, ANSWER_MS, signal);
+    if (answer === undefined) return false;
+    if (answer.isTurnedAway) return 'gated';
+    return answer.status === 404 ? await isKnownToRouter((path) => ask({ address, host, path })) : answer.status < 500;
   };
   const answering = new Set<RouterSite>();
   await Promise.all(
@@ -91,12 +95,13 @@ export async function measure(
     }),
   );
   const addresses = [...answering].flatMap(({ address }) => address ?? []);
-  const answeringApps = new Set<RunningApp>();
-  await Promise.all(
+  const ofApps = await Promise.all(
     apps.slice(0, MAX_APPS).map(async (app, i) => {
       const address = addresses[i % addresses.length];
-      if (address === undefined) return;
-      if (await doesAnswer(() => isAppUp(address, app))) answeringApps.add(app);
+      return {
+        name: `app/${app.name}`,
+        isUp: address !== undefined && (await doesAnswer(() => isAppUp(address, app))),
+      };
     }),
   );
   if (answering.size === 0 && !(await isOnline(provider, signal))) return undefined;
@@ -104,10 +109,12 @@ export async function measure(
     ...routers.sites
       .filter((site) => answering.has(site) || (site.isExpected && answering.size < routers.wanted))
       .map((site) => ({ name: site.name, isUp: answering.has(site) })),
-    ...apps.slice(0, MAX_APPS).map((app) => ({ name: `app/${app.name}`, isUp: answeringApps.has(app) })),
+    ...ofApps,
   ];
-  const pick = (isUp: boolean): string[] => targets.filter((each) => each.isUp === isUp).map(({ name }) => name);
-  return { up: pick(true), down: pick(false) };
+  const pick = (isUp: boolean | 'gated'): string[] =>
+    targets.filter((each) => each.isUp === isUp).map(({ name }) => name);
+  const gated = pick('gated');
+  return { up: pick(true), down: pick(false), ...(gated.length > 0 && { gated }) };
 }
 
 /** Whether the provider's API answers, even with a refusal. */

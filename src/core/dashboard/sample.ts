@@ -25,15 +25,17 @@ export interface Sample {
   readonly nodes: Readonly<Record<string, NodeSample>>;
   readonly up: readonly string[];
   readonly down: readonly string[];
+  /** The apps that were not measured, because a router has answered in their place. Absent: none. */
+  readonly gated?: readonly string[];
 }
 
 const amount = v.pipe(v.number(), v.minValue(0));
 const names = v.array(v.pipe(v.string(), v.maxLength(200)));
 const node = v.tuple([amount, amount, amount, amount, amount, amount, v.nullable(amount)]);
-const line = v.tuple([amount, amount, v.record(v.string(), node), names, names]);
+const line = v.tuple([amount, amount, v.record(v.string(), node), names, names, v.optional(names)]);
 
 /** One line of the history file, without its end. */
-export function toLine({ at, coversMs, nodes, up, down }: Sample): string {
+export function toLine({ at, coversMs, nodes, up, down, gated }: Sample): string {
   const values = Object.entries(nodes).map(([name, { load, ...mb }]): [string, v.InferOutput<typeof node>] => [
     name,
     [
@@ -52,16 +54,17 @@ export function toLine({ at, coversMs, nodes, up, down }: Sample): string {
     Object.fromEntries(values),
     [...up],
     [...down],
+    gated && [...gated],
   ];
-  return JSON.stringify(fields);
+  return JSON.stringify(gated === undefined ? fields.slice(0, -1) : fields);
 }
 
 /** Undefined for a line that is incomplete or damaged. */
 export function parseLine(text: string): Sample | undefined {
   const result = v.safeParse(v.pipe(v.string(), v.parseJson(), line), text);
   if (!result.success) return undefined;
-  const [at, covers, nodes, up, down] = result.output;
-  return { at: at * 1000, coversMs: covers * 1000, nodes: mapValues(nodes, toNode), up, down };
+  const [at, covers, nodes, up, down, gated] = result.output;
+  return { at: at * 1000, coversMs: covers * 1000, nodes: mapValues(nodes, toNode), up, down, ...(gated && { gated }) };
 }
 
 function toNode([memoryUsedMb, memoryTotalMb, swapUsedMb, swapTotalMb, diskUsedMb, diskTotalMb, load]: v.InferOutput<

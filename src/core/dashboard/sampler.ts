@@ -172,6 +172,7 @@ export class Sampler implements Disposable {
       nodes: nodesOf(cluster, time.now()),
       up: answers.up,
       down: answers.down.filter((name) => (progress.answers.get(name) ?? -Infinity) >= expectedSince),
+      ...(answers.gated && { gated: answers.gated }),
     };
     // The cluster may have been destroyed meanwhile.
     if (!this.#deps.clusters().some(({ id }) => id === clusterId)) return;

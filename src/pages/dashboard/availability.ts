@@ -11,6 +11,9 @@ const WIDTH = 1000;
 const HEIGHT = 20;
 const MIN_WIDTH = 2;
 
+const GATED =
+  'An app is not measured while it has a password or is closed for maintenance, because a router answers in its place.';
+
 interface Range {
   readonly from: number;
   readonly to: number;
@@ -19,23 +22,24 @@ interface Range {
 
 /** A row for each router and app: its availability in per cent and a picture of its outages. Then each outage in words. */
 export function describeAvailability(targets: readonly TargetHistory[], range: Range): HTMLElement[] {
-  const all = targets.map(({ name, periods }) => ({
+  const all = targets.map(({ name, periods, isGated = false }) => ({
     name,
     periods,
+    isGated,
     ...evaluatePeriods(periods, range.from, range.lastAt),
   }));
-  const measured = all.filter(({ share }) => share !== undefined);
+  const measured = all.filter(({ share, isGated }) => share !== undefined || isGated);
   if (measured.length === 0) {
     return [
       element('p', {}, 'Nothing was measured in this period. Measuring starts when a router or app first answers.'),
     ];
   }
-  const rows = measured.map(({ name, periods, share = 0, outages }) =>
+  const rows = measured.map(({ name, periods, share = 0, outages, isGated }) =>
     element(
       'tr',
       {},
       element('th', { scope: 'row' }, name),
-      element('td', { class: 'number' }, formatShare(share)),
+      element('td', { class: 'number' }, isGated ? 'not measured' : formatShare(share)),
       element('td', { class: 'line' }, drawPeriods(periods, range, count(outages.length, 'outage'))),
     ),
   );
@@ -52,6 +56,7 @@ export function describeAvailability(targets: readonly TargetHistory[], range: R
       element('tbody', {}, ...rows),
     ),
     element('p', { class: 'note' }, describeCoverage(share)),
+    ...(measured.some(({ isGated }) => isGated) ? [element('p', { class: 'note' }, GATED)] : []),
     element('h3', {}, 'Outages'),
     outages.length === 0 ? element('p', {}, 'None.') : outageTable(outages),
   ];

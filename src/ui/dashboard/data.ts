@@ -32,6 +32,8 @@ export interface NodeHistory {
 export interface TargetHistory {
   readonly name: string;
   readonly periods: readonly Period[];
+  /** At the last sample, a router answered in place of the app. */
+  readonly isGated?: true;
 }
 
 /** Buttons of the page, and the commands that they run. */
@@ -90,6 +92,7 @@ export function describeHistory(
   traffic?: ShownTraffic,
 ): DashboardData {
   const last = samples.at(-1);
+  const gated = last?.gated ?? [];
   const isAnswering = Object.keys(current).length > 0;
   const points = [...samples, ...keptByNodes(cluster, traffic?.counted)].sort((a, b) => a.at - b.at);
   if (isAnswering) points.push({ at: now, nodes: current });
@@ -115,9 +118,13 @@ export function describeHistory(
     lastAt: last !== undefined && now - last.at <= MAX_COVERED_MS ? last.at : now,
     times: points.map(({ at }) => at / 1000),
     nodes: [...names].map((name) => describeNode(cluster, name, points)),
-    targets: [...findPeriods(samples)]
+    targets: [...new Map([...gated.map((target): [string, Period[]] => [target, []]), ...findPeriods(samples)])]
       .sort(([a], [b]) => compareTargets(a, b))
-      .map(([target, periods]) => ({ name: nameOf(target), periods })),
+      .map(([target, periods]) => ({
+        name: nameOf(target),
+        periods,
+        ...(gated.includes(target) && { isGated: true }),
+      })),
   };
 }
 

@@ -10,6 +10,10 @@ export const JOINED_PATH = `${HEALTH_CHECK_PATH}/joined`;
 /** A router redirects to HTTPS with this status, whatever the state of the app. */
 export const TO_HTTPS = 308;
 
+/** By these two, the extension tells a router that turns it away from an app that does. Routers of earlier releases have them too. */
+export const PASSWORD_REALM = 'Enter the password, with any user name';
+export const CLOSED_TEXT = 'This site is closed for maintenance.';
+
 export const isRouter = ({ software }: Pick<ClusterSnapshot, 'software'>, unit: string): boolean =>
   unit.split(/[@.]/)[0] === software.router;
 

@@ -5,6 +5,7 @@ import net, { type AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { measure, routersOf } from '../../../../src/core/dashboard/measure';
+import { parseLine, toLine } from '../../../../src/core/dashboard/sample';
 import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
 import type { Provider } from '../../../../src/core/ports/provider';
 import { unitSeen } from '../../../samples';
@@ -13,6 +14,18 @@ import { FakeWorld } from '../watch/fakeWorld';
 import { DEIS } from '../../../software';
 
 const { signal } = new AbortController();
+
+const redirect = (host: string) => [308, { location: `http://${host}/`, 'x-redirect-by': 'deis' }, ''] as const;
+/** By host. The routers' own answers are those of 0.10.0. */
+const ANSWERS: Record<string, readonly [number, Record<string, string>, string]> = {
+  staging: [401, { 'www-authenticate': 'Basic realm="Enter the password, with any user name"' }, ''],
+  closed: [403, { 'content-length': '37' }, 'This site is closed for maintenance.\n'],
+  login: [401, { 'www-authenticate': 'Basic realm="Shop"' }, ''],
+  forbidden: [403, { 'content-length': '0' }, ''],
+  old: redirect('secure'),
+  secure: redirect('empty.example.com'),
+  loop: redirect('loop'),
+};
 
 describe('Measuring availability', () => {
   let router: Server;
@@ -23,6 +36,12 @@ describe('Measuring availability', () => {
     router = createServer((request, response) => {
       const { host = '' } = request.headers;
       requests.push(`${host}${request.url ?? ''}`);
+      const answer = ANSWERS[host];
+      if (answer !== undefined) {
+        response.writeHead(answer[0], answer[1]).flushHeaders();
+        setImmediate(() => response.end(answer[2]));
+        return;
+      }
       failures -= 1;
       const isKnown = !host.startsWith('gone.');
       const hasPage = isKnown ? !host.startsWith('shop.') : request.url?.startsWith('/health-check');
@@ -64,6 +83,19 @@ describe('Measuring availability', () => {
     });
     assert.ok(requests.includes('203.0.113.1/health-check'));
     assert.ok(requests.includes('shop.example.com/'));
+  });
+
+  it("Only an app's own answer counts, and an app for which a router answers is stored as not measured", async () => {
+    const apps = ['staging', 'closed', 'login', 'forbidden', 'old', 'loop'].map((name) => ({ name, host: name }));
+    const answers = (await measure(provider, { routers: expecting(first), apps }, signal)) ?? assert.fail();
+
+    assert.deepEqual(answers, {
+      up: ['router/1', 'app/login', 'app/forbidden'],
+      down: ['app/old'],
+      gated: ['app/staging', 'app/closed', 'app/loop'],
+    });
+    const sample = { at: 0, coversMs: 0, nodes: {}, ...answers };
+    assert.deepEqual(parseLine(toLine(sample)), sample);
   });
 
   it('Availability does not count one lost request as an outage', async () => {

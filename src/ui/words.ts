@@ -1,4 +1,6 @@
 import type { ListedKey } from '../core/model/cluster/access';
+import { findDatabaseTrouble } from '../core/model/data/database';
+import { findRedisTrouble } from '../core/model/data/redis';
 import { formatPrice, formatHourly } from '../core/model/machines/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/machines/providers';
@@ -59,13 +61,30 @@ export const describeState = (cluster: Stated): string =>
   cluster.partlyDeleted ??
   `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
 
-export const stateParts = (cluster: Stated): string[] => [
-  ...(harmfulOverload(cluster) ? ['overloaded'] : []),
-  ...describeVotes({ ...cluster, state: lastKnownState(cluster) ?? cluster.state }),
-  ...(cluster.state === 'healthy' ? [] : [describeFailingApps(cluster) ?? []].flat()),
-];
+export function stateParts(cluster: Stated): string[] {
+  const { state, recoveredApps } = cluster;
+  const parts = [
+    harmfulOverload(cluster) && 'overloaded',
+    ...describeVotes({ ...cluster, state: lastKnownState(cluster) ?? state }),
+    describeDataOutage(cluster),
+    describeFailingApps(cluster),
+    recoveredApps && `${joinNames(recoveredApps, MAX_FAILING)} had errors`,
+  ];
+  // The votes may have named one of the later parts already.
+  return [...new Set(parts.filter((part) => typeof part === 'string'))];
+}
 
 const MAX_FAILING = 2;
+
+/** Why apps can't write their data although the cluster has quorum. Visitors notice that, unlike a missing copy. */
+function describeDataOutage({ state, database, redis = [] }: Stated): string | undefined {
+  if (state !== 'degraded' && state !== 'atRisk') return undefined;
+  const [ofRedis] = redis.flatMap((each) => {
+    const trouble = each.isCurrent && each.state !== 'unfinished' ? findRedisTrouble(each, 0) : undefined;
+    return trouble === undefined ? [] : `the Redis of ${each.app} ${trouble}`;
+  });
+  return shorten(findDatabaseTrouble(database, 0) ?? ofRedis);
+}
 
 /** `shop is failing`. Undefined if no app is. */
 function describeFailingApps({ failingApps = [] }: Pick<Stated, 'failingApps'>): string | undefined {
@@ -91,7 +110,16 @@ export const shownState = ({
 
 type Stated = Pick<
   ClusterSnapshot,
-  'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps' | 'partlyDeleted'
+  | 'state'
+  | 'quorum'
+  | 'trouble'
+  | 'nodes'
+  | 'overload'
+  | 'failingApps'
+  | 'recoveredApps'
+  | 'partlyDeleted'
+  | 'database'
+  | 'redis'
 >;
 
 function describeVotes(cluster: Stated): string[] {
@@ -144,7 +172,10 @@ const MAX_TROUBLE = 44;
 
 /** What is wrong although every member is up. */
 function describeTrouble({ trouble, nodes }: Pick<ClusterSnapshot, 'trouble' | 'nodes'>): string | undefined {
-  const text = trouble ?? describeIdleNode({ nodes });
+  return shorten(trouble ?? describeIdleNode({ nodes }));
+}
+
+function shorten(text: string | undefined): string | undefined {
   return text === undefined || text.length <= MAX_TROUBLE ? text : `${text.slice(0, MAX_TROUBLE - 1)}…`;
 }
 

@@ -22,6 +22,8 @@ const RecentSummary = v.object({
   errors: v.optional(v.object({ first: v.number(), last: v.number() })),
   /** How many of them have succeeded in the last half minute. Agents before version 10 leave it out. */
   justAnswered: v.optional(v.number()),
+  /** When requests were last counted without many errors. Agents before version 11 leave it out. */
+  goodAt: v.optional(v.number()),
 });
 export type RecentSummary = v.InferOutput<typeof RecentSummary>;
 

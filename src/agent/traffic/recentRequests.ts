@@ -32,7 +32,8 @@ export class RecentRequests {
     this.#forget();
     if (this.#batches.length === 0) return undefined;
     const { requests, failed } = addUp(this.#batches.filter(({ at }) => Date.now() - at <= SETTLING.quietMs));
-    return { app, ...addUp(this.#batches), errors: this.#errors, justAnswered: requests - failed };
+    const goodAt = this.#batches.findLast((batch) => batch.failed < batch.requests * MIN_SHARE)?.at;
+    return { app, ...addUp(this.#batches), errors: this.#errors, justAnswered: requests - failed, goodAt };
   }
 
   #forget(): void {
@@ -61,6 +62,8 @@ interface Judgement {
   readonly isUnclear?: boolean;
   /** The errors have stopped, so the app is not shown as failing. An alarm lasts longer, so that it does not come and go. */
   readonly hasRecovered?: boolean;
+  /** The requests since the last errors were answered. It is too early to call that a recovery, but the errors are in the past. */
+  readonly hasEnded?: boolean;
 }
 
 /** A release is not blamed if there was an outage since then, or if a member has gone down since then. */
@@ -88,5 +91,11 @@ export function judgeRequests(
   const isUnclear = isQuiet && lastAt - workAt < SETTLING.withinMs;
   const answered = sumOfSteps(summaries.map(({ justAnswered = 0 }) => justAnswered));
   const hasRecovered = isUnclear || (isQuiet && answered >= MIN_ANSWERED);
-  return { isUnclear, hasRecovered, failures: { percent: Math.round((100 * failed) / requests), since, release } };
+  const hasEnded = summaries.some(({ goodAt = 0 }) => goodAt > lastAt);
+  return {
+    isUnclear,
+    hasRecovered,
+    hasEnded,
+    failures: { percent: Math.round((100 * failed) / requests), since, release },
+  };
 }

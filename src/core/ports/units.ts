@@ -53,7 +53,7 @@ export interface Units extends Required<
   readonly backups?: ClusterSnapshot['backups'];
   readonly redis?: ClusterSnapshot['redis'];
   readonly alerts?: ClusterSnapshot['alerts'];
-  readonly apps?: Pick<ClusterSnapshot, 'failingApps' | 'appWarnings'> | undefined;
+  readonly apps?: Pick<ClusterSnapshot, 'failingApps' | 'recoveredApps' | 'appWarnings'> | undefined;
   readonly production?: ClusterSnapshot['production'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;

@@ -129,7 +129,14 @@ export const App = v.object({
   incidents: v.optional(v.array(Incident)),
   /** All processes of a type fail their health check or keep ending. */
   isFailing: v.optional(v.boolean()),
-  requestFailures: v.optional(v.object({ percent: v.number(), since: v.number(), release: v.optional(v.number()) })),
+  requestFailures: v.optional(
+    v.object({
+      percent: v.number(),
+      since: v.number(),
+      release: v.optional(v.number()),
+      hasEnded: v.optional(v.boolean()),
+    }),
+  ),
   warnings: v.optional(v.array(AppWarning)),
   jobs: v.optional(v.array(JobStatus)),
   folder: v.optional(FolderStatus),

@@ -1,4 +1,4 @@
-import type { App } from '../../core/model/cluster/apps';
+import { isFailingNow, type App } from '../../core/model/cluster/apps';
 import { describeIncident } from '../../core/model/apps/health';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { UnitHealth } from '../../core/model/cluster/units';
@@ -21,9 +21,7 @@ export const describeIncidents = ({ isFailing, requestFailures, incidents = [] }
 
 /** Gives a failing app the colour of an error, and an app with a recent incident that of a warning. */
 export const healthsOfIncidents = (app: App): UnitHealth[] =>
-  describeIncidents(app).map(() =>
-    app.isFailing === true || app.requestFailures !== undefined ? 'failed' : 'starting',
-  );
+  describeIncidents(app).map(() => (isFailingNow(app) ? 'failed' : 'starting'));
 
 export function incidentRows(cluster: ClusterSnapshot, { id, incidents = [] }: App): Row[] {
   const target = appTarget(cluster, { name: id });

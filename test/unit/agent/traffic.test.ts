@@ -199,6 +199,18 @@ describe('The counts of requests', () => {
     assert.deepEqual(judge(0), [6, true], 'after good answers');
   });
 
+  it('tell errors in the past tense from the first count without any', (t) => {
+    t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+    const recent = new RecentRequests();
+    const peers = { living: ['a'], lastReport: () => ({ requests: [recent.summarize('shop')] }) };
+    const haveEnded = [0, 20, undefined, 0, 20].map((failed) => {
+      t.mock.timers.tick(5_000);
+      if (failed !== undefined) recent.add({ requests: 20, failed, totalMs: 0 });
+      return judgeRequests({ name: 'shop', releases: [] }, peers as never).hasEnded;
+    });
+    assert.deepEqual(haveEnded, [undefined, false, false, true, false]);
+  });
+
   // Each pair is one minute's requests and failures. v7 is released after the second minute, and v8 after the fourth.
   for (const [title, minutes, expected] of [
     ['a few errors at a quiet site', '2/2 3/3 1/1', undefined],

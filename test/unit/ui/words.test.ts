@@ -25,6 +25,22 @@ describe('The state of a cluster in a few words', () => {
     );
   });
 
+  it('the state names a missing primary also while a node is down, and errors that have ended in the past tense', () => {
+    const down = { up: 4, mayFail: 1 };
+    const database = { isCurrent: true, isSetUp: true, copies: [] };
+    const redis = [{ app: 'shop', isCurrent: true, state: 'attached' }];
+    const trouble = 'the database has no primary';
+
+    assert.equal(says('degraded', down, { database }), `4 of 5 up · 1 more may fail · ${trouble}`);
+    assert.equal(says('degraded', { up: 4, ...lost }, { database }), `electing a leader · 4 of 5 up · ${trouble}`);
+    assert.equal(says('degraded', {}, { database, trouble }), `2 may fail · ${trouble}`);
+    assert.match(says('degraded', down, { redis }), /fail · the Redis of shop has no primary$/);
+    assert.equal(
+      says('degraded', down, { database: { ...database, primary: 'deis-2' }, recoveredApps: ['shop'] }),
+      '4 of 5 up · 1 more may fail · shop had errors',
+    );
+  });
+
   it('the state names the trouble when every member is up', () => {
     const trouble = 'deis-builder.service failed on deis-2';
     const nodes = [{ name: 'deis-6', instanceId: 6, state: 'off', vote: 'unknown' }];

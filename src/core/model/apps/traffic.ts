@@ -56,10 +56,12 @@ export interface RequestFailures {
   readonly since: number;
   /** The release with which they began. */
   readonly release?: number | undefined;
+  /** The latest requests were answered. */
+  readonly hasEnded?: boolean | undefined;
 }
 
-export const describeFailedRequests = ({ percent, release }: RequestFailures): string =>
-  `${percent}% of requests fail${release === undefined ? '' : ` since v${release}`}`;
+export const describeFailedRequests = ({ percent, release, hasEnded }: RequestFailures): string =>
+  `${percent}% of requests ${hasEnded === true ? 'failed' : 'fail'}${release === undefined ? '' : ` since v${release}`}`;
 
 export interface LogPeriod {
   readonly since: number;

@@ -42,6 +42,12 @@ export interface App {
   readonly modes?: AppModes;
 }
 
+/** Whether its processes or its requests fail now. */
+export const isFailingNow = (app: {
+  readonly isFailing?: boolean | undefined;
+  readonly requestFailures?: RequestFailures | undefined;
+}): boolean => app.isFailing === true || (app.requestFailures !== undefined && app.requestFailures.hasEnded !== true);
+
 export interface AppProcess {
   readonly type: string;
   readonly number: number;

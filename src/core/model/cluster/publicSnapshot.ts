@@ -4,7 +4,7 @@ import type { ClusterSnapshot, NodeSnapshot, ObservedUnit, Vote } from './snapsh
 /** A cluster in the automation API (apiVersion 1). On every platform, a vote is called `etcd` and a process is a systemd unit. */
 export interface PublicSnapshot extends Omit<
   ClusterSnapshot,
-  'nodes' | 'processes' | 'overload' | 'guideSteps' | 'stoppedUnit' | 'partlyDeleted'
+  'nodes' | 'processes' | 'overload' | 'guideSteps' | 'stoppedUnit' | 'partlyDeleted' | 'recoveredApps'
 > {
   readonly nodes: readonly PublicNode[];
 }
@@ -19,6 +19,7 @@ export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot
   delete cluster.guideSteps;
   delete cluster.stoppedUnit;
   delete cluster.partlyDeleted;
+  delete cluster.recoveredApps;
   const unplaced = processes.filter((process) => process.unit === undefined && !isPlaced(process));
   const units = [...cluster.units, ...processesWithoutUnit({ processes }).map(toUnit)];
   return {

@@ -217,6 +217,8 @@ export interface ClusterSnapshot {
   readonly partlyDeleted?: string;
   /** The apps whose processes or requests fail. They don't change `state`. Absent: none. */
   readonly failingApps?: readonly string[];
+  /** The apps whose requests failed a moment ago, and are answered again. Absent: none. */
+  readonly recoveredApps?: readonly string[];
   /** What the checks have found in the running apps, unless it is dismissed. Absent: nothing. */
   readonly appWarnings?: readonly (AppWarning & { readonly app: string })[];
   readonly domain?: string;

@@ -108,6 +108,7 @@ export const swarmSeen = v.object({
   apps: v.optional(
     v.object({
       failingApps: v.exactOptional(v.array(v.string())),
+      recoveredApps: v.exactOptional(v.array(v.string())),
       appWarnings: v.exactOptional(v.array(v.object({ app: v.string(), ...AppWarning.entries }))),
     }),
   ),

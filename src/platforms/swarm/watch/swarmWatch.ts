@@ -1,3 +1,4 @@
+import { isFailingNow } from '../../../core/model/cluster/apps';
 import * as v from 'valibot';
 import { withoutDismissed } from '../../../core/model/apps/checks';
 import type { Look, UnitWatch } from '../../../core/ports/units';
@@ -41,13 +42,16 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
 }
 
 function summarizeApps(apps: readonly App[]): SwarmSeen['apps'] {
-  const failingApps = apps.flatMap(({ name, isFailing, requestFailures }) =>
-    isFailing === true || requestFailures ? name : [],
-  );
+  const failingApps = apps.filter(isFailingNow).map(({ name }) => name);
+  const recoveredApps = apps.flatMap((app) => (app.requestFailures && !isFailingNow(app) ? app.name : []));
   const appWarnings = apps.flatMap(({ name, warnings }) =>
     withoutDismissed(warnings).map((warning) => ({ app: name, ...warning })),
   );
-  return { ...(failingApps.length > 0 && { failingApps }), ...(appWarnings.length > 0 && { appWarnings }) };
+  return {
+    ...(failingApps.length > 0 && { failingApps }),
+    ...(recoveredApps.length > 0 && { recoveredApps }),
+    ...(appWarnings.length > 0 && { appWarnings }),
+  };
 }
 
 async function readNode(look: Look<SwarmSeen>): Promise<void> {

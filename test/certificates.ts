@@ -1,5 +1,5 @@
 /** Makes certificates with any names and dates, without a program that users' computers may lack. */
-import { generateKeyPairSync, randomBytes, sign, X509Certificate, type KeyObject } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, randomBytes, sign, X509Certificate, type KeyObject } from 'node:crypto';
 
 const DAY = 86_400_000;
 
@@ -33,13 +33,18 @@ interface Options {
   /** Its first and last day, counted from now. */
   readonly days?: readonly [number, number];
   readonly rsaBits?: number;
+  /** Without it, the certificate gets a new key. */
+  readonly privateKey?: KeyObject;
 }
 
-export function makeCertificate(name: string, { by, domains, days = [-1, 90], rsaBits }: Options = {}): Made {
-  const { privateKey, publicKey } =
-    rsaBits === undefined
-      ? generateKeyPairSync('ec', { namedCurve: 'P-256' })
-      : generateKeyPairSync('rsa', { modulusLength: rsaBits });
+const newKey = (rsaBits: number | undefined): KeyObject =>
+  (rsaBits === undefined
+    ? generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    : generateKeyPairSync('rsa', { modulusLength: rsaBits })
+  ).privateKey;
+
+export function makeCertificate(name: string, options: Options = {}): Made {
+  const { by, domains, days = [-1, 90], rsaBits, privateKey = newKey(rsaBits) } = options;
   const purpose =
     domains === undefined
       ? extension('551d13', der(1, Buffer.from([255])))
@@ -51,7 +56,7 @@ export function makeCertificate(name: string, { by, domains, days = [-1, 90], rs
     nameOf(by?.name ?? name),
     sequence(...days.map((day) => timeOf(Date.now() + day * DAY))),
     nameOf(name),
-    publicKey.export({ type: 'spki', format: 'der' }),
+    createPublicKey(privateKey).export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(purpose)),
   );
   const signature = der(3, Buffer.from([0]), sign('sha256', signed, by?.privateKey ?? privateKey));

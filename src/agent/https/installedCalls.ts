@@ -10,13 +10,13 @@ import { installedName, InstalledRecord } from '../cluster/installedRecord';
 import { create, RECORD, update } from '../cluster/recordStore';
 import { readState, type State } from '../cluster/state';
 import { requireAgents } from '../cluster/versions';
-import { AgentError } from '../errors';
 import { installedOf, removeAll, removeUnusedInstalled } from '../router/removeInstalled';
 import { waitForRouters } from '../router/waitForRouters';
 import { readIfPresent } from '../system/files';
 import { readBundle } from './bundle';
 import { domainsServedBy, installedFor, isNeeded, namesOfApp } from '../router/installed';
 import { checkPem } from './ownCertificates';
+import { refusal } from './pemBlocks';
 import { activeAccount, describeCertificate } from './schedule';
 import { idOf, readPem } from './store';
 
@@ -25,8 +25,6 @@ const ROOTS_FILE = '/etc/ssl/certs/ca-certificates.crt';
 const MAX_OF_APP = 20;
 
 const FEATURE = 'A certificate of your own';
-
-const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
 
 async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
   const name = installedName(record);
@@ -74,13 +72,13 @@ export async function addCertificate(
   if (owner === undefined) throw noSuchApp(app);
   if (hasLocalHttps(state.cluster?.domain)) throw refusal(LOCAL_REFUSES_OWN);
   const time = Date.now();
-  const { pem, names, expiresAt, isTrusted } = readBundle(text, (await readIfPresent(ROOTS_FILE)) ?? '', time);
   const all = namesOfApp(state, app);
+  const { pem, names, expiresAt, isTrusted } = readBundle(text, (await readIfPresent(ROOTS_FILE)) ?? '', time, all);
   const domains = all.filter((domain) => names.some((name) => covers(name, domain)));
   const [first] = domains;
   if (first === undefined)
     throw refusal(
-      `The certificate is for ${joinNames(names) || 'no domain'}, but ${app} has ${joinNames(all) || 'no domain'}. Run Add Domain first.`,
+      `The certificate is for ${joinNames(names)}, but ${app} has ${joinNames(all) || 'no domain'}. Run Add Domain first.`,
     );
   if ((await checkPem(first, pem)) === undefined)
     throw refusal(

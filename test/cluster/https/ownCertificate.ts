@@ -34,7 +34,7 @@ export async function testOwnCertificate(t: TestContext, site: Site): Promise<vo
 
   const alone = issue([WILDCARD]);
   assert.match(await deis('certs:add', alone.certificate + alone.key + root.certificate), /lacks .*"Test Issuer"/);
-  assert.match(await deis('certs:add', bundleFor([WILDCARD], { rsaBits: 512 })), /routers can't use/);
+  assert.match(await deis('certs:add', bundleFor([WILDCARD], { rsaBits: 512 })), /Browsers accept only/);
   const first = issue([WILDCARD, NAME], { days: [-1, 20], rsaBits: 2_048 });
   const reversed = first.key + root.certificate + issuer.certificate + first.certificate;
   const start = performance.now();

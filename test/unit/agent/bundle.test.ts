@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { readBundle } from '../../../src/agent/https/bundle';
 import { makeAuthority, makeCertificate, type Made } from '../../certificates';
@@ -22,6 +23,59 @@ describe("The owner's certificate", () => {
       assert.equal(readBundle(text, '', Date.now()).isTrusted, false);
   });
 
+  const orders = (parts: readonly string[]): string[] =>
+    parts.length === 0
+      ? ['']
+      : parts.flatMap((first, at) => orders(parts.filter((_, other) => other !== at)).map((rest) => first + rest));
+
+  it('is the valid and trusted one that lasts longest, if its key has several', () => {
+    const { privateKey } = leaf;
+    const renewed = issue(['shop.test'], { privateKey, days: [-1, 300] });
+    for (const other of [
+      issue(['shop.test'], { privateKey, days: [-9, -1] }),
+      issue(['shop.test'], { privateKey, days: [9, 400] }),
+      issue(['blog.test'], { privateKey, days: [-1, 400] }),
+      makeCertificate('Placeholder', { privateKey, domains: ['shop.test'], days: [-1, 3_000] }),
+    ])
+      for (const text of orders([leaf.certificate, other.certificate, renewed.certificate])) {
+        const { pem } = readBundle(text + issuer.certificate + leaf.key, root.certificate, Date.now(), ['shop.test']);
+        assert.equal(pem, whole(renewed));
+      }
+  });
+
+  it('gets the chain that reaches most clients, in any order', () => {
+    const oldRoot = makeCertificate('Old Root');
+    const crossSigned = makeCertificate(root.name, { by: oldRoot, privateKey: root.privateKey });
+    const expiring = makeCertificate(issuer.name, { by: root, privateKey: issuer.privateKey, days: [-9, 1] });
+    const parts = [root, crossSigned, expiring, issuer].map(({ certificate }) => certificate);
+    for (const roots of ['', root.certificate, oldRoot.certificate])
+      for (const text of orders(parts))
+        assert.equal(
+          readBundle(leaf.key + text + leaf.certificate, roots, Date.now()).pem,
+          leaf.certificate + issuer.certificate + crossSigned.certificate + leaf.key,
+        );
+  });
+
+  it('has no circle in its chain if two roots have signed each other', () => {
+    const other = makeCertificate('Other Root');
+    const forth = makeCertificate(root.name, { by: other, privateKey: root.privateKey }).certificate;
+    const back = makeCertificate(other.name, { by: root, privateKey: other.privateKey }).certificate;
+    assert.equal(read(whole(leaf), forth, back).pem, leaf.certificate + issuer.certificate + forth + leaf.key);
+  });
+
+  it('is read as it is copied from YAML, JSON or a form, and with its key twice', () => {
+    for (const lineEnd of ['\n    ', ' ', '', '\r', '\\n', '\n\n', '\u00a0\n'])
+      assert.equal(read((whole(leaf) + leaf.key).replaceAll('\n', lineEnd)).pem, whole(leaf));
+  });
+
+  const onCurve = (namedCurve: string, paramEncoding: 'named' | 'explicit' = 'named'): string =>
+    whole(issue(['shop.test'], generateKeyPairSync('ec', { namedCurve, paramEncoding })));
+
+  it('may have a key on P-384', () => {
+    assert.equal(read(onCurve('P-384')).isTrusted, true);
+  });
+
+  const binary = new X509Certificate(issuer.certificate).raw.toString();
   const oldIssuer = makeCertificate('Old Issuer', { by: root, days: [-9, -1] });
   const namesake = makeCertificate(issuer.name, { by: root });
   const encrypted = leaf.privateKey.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'a' });
@@ -33,6 +87,17 @@ describe("The owner's certificate", () => {
     'two keys': [whole(leaf) + root.key, /several private keys/],
     'an encrypted key': [leaf.certificate + String(encrypted), /passphrase/],
     'a cut key': [whole({ ...leaf, key: leaf.key.replace(/\n.*/, '') }), /key is damaged/],
+    'a cut certificate': [whole(leaf) + root.certificate.slice(0, 200), /certificate is damaged/],
+    'a key on P-521': [onCurve('P-521'), /Browsers accept only/],
+    'a key on secp256k1': [onCurve('secp256k1'), /Browsers accept only/],
+    'a curve without its name': [onCurve('P-256', 'explicit'), /Browsers accept only/],
+    'an Ed25519 key': [whole(issue(['shop.test'], generateKeyPairSync('ed25519'))), /Browsers accept only/],
+    'a short RSA key': [whole(issue(['shop.test'], { rsaBits: 1_024 })), /Browsers accept only/],
+    'only a common name': [whole(issue([])), /alternative names/],
+    'a binary file': [binary + leaf.key, /openssl pkcs12 .* openssl x509 -inform der/],
+    'a binary intermediate': [leaf.certificate + binary + leaf.key, /lacks .*openssl x509 -inform der/],
+    'PKCS #7': [leaf.certificate.replaceAll('CERTIFICATE', 'PKCS7') + leaf.key, /openssl pkcs7 -print_certs -in/],
+    'a request': [leaf.certificate.replaceAll('CERTIFICATE', '$& REQUEST') + leaf.key, /only the request/],
     'a past date': [whole(issue(['shop.test'], { days: [-9, -1] })), /expired on/],
     'a future date': [whole(issue(['shop.test'], { days: [1, 9] })), /valid only from/],
     'no intermediate': [leaf.certificate + leaf.key, /lacks .*"Test Issuer"/],

@@ -10,7 +10,9 @@ import { decodeText } from '../../core/parse/text';
 import type { OwnKey, UserSsh } from '../../core/ports/programs';
 import { HostSettings } from '../ssh/config/hostSettings';
 import { readConfig } from '../ssh/config/readConfig';
+import { DEFAULT_AGENT, readAgent } from '../ssh/config/resolveRoute';
 import { currentUser, expandPath } from '../ssh/config/sshUser';
+import { agentSocket } from '../ssh/login/findKeys';
 
 /** The files that ssh tries by itself, the best first. */
 const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa', 'id_ed25519_sk', 'id_ecdsa_sk'].map((name) => `${name}.pub`);
@@ -33,14 +35,23 @@ async function readKeyFile(file: string): Promise<PublicKey> {
 }
 
 /** None if there is no agent. Windows looks for a program in the working directory first, so that is not the user's project. */
-const listAgentLines = (signal: AbortSignal): Promise<string[]> =>
+const listAgentLines = (env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<string[]> =>
   new Promise((resolve) => {
-    const options = { cwd: path.dirname(process.execPath), timeout: AGENT_MS, signal, windowsHide: true };
+    const options = { cwd: path.dirname(process.execPath), env, timeout: AGENT_MS, signal, windowsHide: true };
     execFile('ssh-add', ['-L'], options, (error, stdout) => resolve(error === null ? stdout.split('\n') : []));
   });
 
-/** The public keys of the files that ssh tries for a host without a block of its own, and whether it also tries its agent's keys. */
-async function readIdentities(): Promise<{ files: string[]; usesAgent: boolean }> {
+interface Identities {
+  /** The public keys of the files that ssh tries. */
+  readonly files: string[];
+  /** Whether it also tries the other keys of its agent. */
+  readonly usesAgent: boolean;
+  /** With it, ssh-add reaches that agent. Undefined: ssh asks none. */
+  readonly agentEnv: NodeJS.ProcessEnv | undefined;
+}
+
+/** For a host without a block of its own. */
+async function readIdentities(): Promise<Identities> {
   const user = { ...currentUser(), home: findGitHome() };
   // The ssh of Git for Windows does not know the agent of Windows.
   const hasAgent =
@@ -48,18 +59,28 @@ async function readIdentities(): Promise<{ files: string[]; usesAgent: boolean }
   const usual = USUAL.map((name) => inSshFolder(name));
   try {
     const settings = new HostSettings(await readConfig(user), { host: ANY_HOST }, user.name);
+    const tokens = { h: ANY_HOST, r: 'git', i: String(process.getuid?.() ?? 0) };
     const files = settings.identityFiles.map(({ words: [word = ''], where }) =>
-      path.resolve(user.home, `${expandPath(word, user, { h: ANY_HOST, r: 'git' }, where).replace(/\.pub$/, '')}.pub`),
+      path.resolve(user.home, `${expandPath(word, user, tokens, where).replace(/\.pub$/, '')}.pub`),
     );
-    return { files: files.length > 0 ? files : usual, usesAgent: hasAgent && !settings.isOn('identitiesonly') };
+    const agent = readAgent(settings.line('identityagent'), user, tokens);
+    const socket = agent && agentSocket({ agent }, user);
+    const isDefault = agent === DEFAULT_AGENT;
+    return {
+      files: files.length > 0 ? files : usual,
+      usesAgent: (hasAgent || !isDefault) && !settings.isOn('identitiesonly'),
+      agentEnv: isDefault ? user.env : socket === undefined ? undefined : { ...user.env, SSH_AUTH_SOCK: socket },
+    };
   } catch {
     // ssh may understand a configuration that this parser refuses.
-    return { files: usual, usesAgent: hasAgent };
+    return { files: usual, usesAgent: hasAgent, agentEnv: user.env };
   }
 }
 
 async function listKeys(signal: AbortSignal): Promise<OwnKey[]> {
-  const [all, lines] = await Promise.all([readdir(inSshFolder()).catch((): string[] => []), listAgentLines(signal)]);
+  const { files, usesAgent, agentEnv } = await readIdentities();
+  const all = await readdir(inSshFolder()).catch((): string[] => []);
+  const lines = agentEnv === undefined ? [] : await listAgentLines(agentEnv, signal);
   signal.throwIfAborted();
   // Certificates, damaged files and keys that the cluster would refuse are left out.
   const inAgent = lines.flatMap((line) => {
@@ -71,7 +92,6 @@ async function listKeys(signal: AbortSignal): Promise<OwnKey[]> {
   });
   const names = [...USUAL, ...all.filter((name) => name.endsWith('.pub') && !USUAL.includes(name)).sort()];
   const keys: OwnKey[] = [];
-  const { files, usesAgent } = await readIdentities();
   for (const file of new Set([...files, ...names.map((name) => inSshFolder(name))])) {
     const key = await readKeyFile(file).catch(() => undefined);
     if (key === undefined) continue;

@@ -116,7 +116,7 @@ function readConfiguredPort(settings: HostSettings): number {
 }
 
 /** A variable is stored unexpanded, because its value changes with each desktop session. */
-function readAgent(line: ConfigLine | undefined, user: SshUser, tokens: Tokens): string | undefined {
+export function readAgent(line: ConfigLine | undefined, user: SshUser, tokens: Tokens): string | undefined {
   const [word = ''] = line?.words ?? [];
   if (line === undefined || word === 'SSH_AUTH_SOCK') return DEFAULT_AGENT;
   if (word === 'none') return undefined;

@@ -56,6 +56,18 @@ describe("The user's own tools", () => {
     };
     assert.deepEqual(await offeredWith('Host *\nIdentityFile ~/.ssh/a-old'), ['a-old', 'work', 'vault']);
     assert.deepEqual(await offeredWith('IdentitiesOnly yes\nHost other\nIdentityFile ~/.ssh/a-old'), ['id_ecdsa']);
+
+    const manager = spawn('ssh-agent', ['-D', '-a', path.join(home, 'my agent')]);
+    test.after(() => manager.kill());
+    await once(manager.stdout, 'data');
+    process.env['MANAGER'] = path.join(home, 'my agent');
+    run('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'managed', '-f', path.join(home, 'managed'));
+    run('env', `SSH_AUTH_SOCK=${process.env['MANAGER']}`, 'ssh-add', path.join(home, 'managed'));
+    for (const socket of ['"~/my agent"', '"%d/my agent"', '$MANAGER'])
+      assert.deepEqual(await offeredWith(`Host *\n  IdentityAgent ${socket}`), ['id_ecdsa', 'managed']);
+    for (const socket of ['none', '$UNSET', '~/gone'])
+      assert.deepEqual(await offeredWith(`IdentityAgent ${socket}`), ['id_ecdsa']);
+    assert.deepEqual(await offeredWith('IdentityAgent SSH_AUTH_SOCK'), ['id_ecdsa', 'work', 'vault']);
   });
 
   it('On Windows, keys are in the home drive of a domain while that is connected', () => {

@@ -1,6 +1,5 @@
-import { parseConfigLines } from '../../core/deploy/env/configLines';
+import { exportLine, type Readers } from '../../core/deploy/env/exportLine';
 import { joinNames } from '../../core/model/format';
-import { formatEnvFile } from '../../core/parse/envFile';
 import { escapeReferences } from '../../protocol/database/references';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { withDatabase, withoutReplacedValues } from '../apps/values/databaseValues';
@@ -10,15 +9,6 @@ import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import type { TerminalResult } from './request';
 
-const withLineFeed = (escape: string): string => (escape === '\\n' ? '\n' : escape);
-
-/** Single quotes need no escapes, so a reference reads as the user has written it, and so does a key with several lines. */
-const formatValue = (name: string, value: string): string =>
-  /['\\\r]/.test(value) ? formatEnvFile({ [name]: value }).replaceAll(/\\./g, withLineFeed) : `${name}='${value}'\n`;
-
-const isRefused = (line: string): boolean =>
-  'problem' in parseConfigLines({ configKeyProblem, configValueProblem }, line);
-
 export const exportValues = (operation: Operation): Promise<TerminalResult> =>
   keptInLog(operation, 'config:export', async () => {
     const { app, stream } = operation;
@@ -26,17 +16,25 @@ export const exportValues = (operation: Operation): Promise<TerminalResult> =>
     const data = withoutReplacedValues(app, await readRelease(app.releases[0]));
     const lines = Object.entries(data.config)
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, value]) => ({
-        name,
-        line: formatValue(name, data.templates?.includes(name) === true ? value : escapeReferences(value)),
-      }));
+      .map(([name, value]) => {
+        const text = data.templates?.includes(name) === true ? value : escapeReferences(value);
+        const { line, readers } = exportLine({ configKeyProblem, configValueProblem }, name, text);
+        return { name, line, readers: readers === 'all' && text !== value ? 'configSet' : readers };
+      });
+    const namesFor = (wanted: Readers): string[] =>
+      lines.flatMap(({ name, readers }) => (readers === wanted ? name : []));
     // As bytes, because lines would lose their control characters.
     await sendBytes(stream, 'stdout', Buffer.from(lines.map(({ line }) => line).join('')));
     warn('Nothing in this output is hidden. Keep it out of git and out of logs.');
     const given = Object.keys(withDatabase(app, data).config).filter((name) => !Object.hasOwn(data.config, name));
     if (given.length > 0)
       warn(`The cluster sets these values itself, so they are left out: ${joinNames(given, Infinity)}.`);
-    const refused = lines.flatMap(({ name, line }) => (isRefused(line) ? name : []));
+    const special = namesFor('configSet');
+    if (special.length > 0)
+      warn(
+        `Programs differ in how they read these variables. config:set reads them correctly, but check them after a shell or Node's --env-file has read them: ${joinNames(special, Infinity)}.`,
+      );
+    const refused = namesFor('none');
     if (refused.length > 0)
       warn(`config:set would take these values for damaged, and refuse them: ${joinNames(refused, Infinity)}.`);
     return { lines: [] };

@@ -98,7 +98,7 @@ function unquote(quoted: string): string {
     return inner
       .replaceAll(/'\\''|'"'"'|\\./gs, (part) => (part.endsWith("'") ? "'" : part))
       .replaceAll('$', PLAIN_DOLLAR);
-  return inner.replaceAll(/\\(0(?!000)[0-3][0-7]{2}|[abfnrtv$"\\])/g, (_pair, code: string) => {
+  return inner.replaceAll(/\\(0(?!000)[0-3][0-7]{2}|[abfnrtv$"`\\])/g, (_pair, code: string) => {
     if (code === '$') return PLAIN_DOLLAR;
     return code.startsWith('0') ? String.fromCharCode(parseInt(code, 8)) : (ESCAPES[code] ?? code);
   });
@@ -106,11 +106,11 @@ function unquote(quoted: string): string {
 
 const quote = (value: string): string =>
   `"${value
-    .replaceAll(/["\\$]/g, '\\$&')
+    .replaceAll(/["\\$`]/g, '\\$&')
     .replaceAll('\n', '\\n')
     .replaceAll('\r', '\\r')}"`;
 
-/** `parseEnvFile` reads the same values from this text. */
+/** `parseEnvFile` reads the same values from this text, and a shell runs nothing of it. */
 export const formatEnvFile = (values: Readonly<Record<string, string>>): string =>
   Object.entries(values)
     .map(([name, value]) => `${name}=${quote(value)}\n`)

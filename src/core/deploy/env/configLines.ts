@@ -45,7 +45,7 @@ const DOUBTS: readonly (readonly [holds: (line: EnvLine) => boolean, text: strin
   [
     (line) =>
       /^"[A-Za-z]:.*\\[nrt]|\\[abfv0]/.test(inDoubleQuotes(line)) ||
-      /^(?=.*\\[nrt])(?=.*\\[^nrt"$])/s.test(inDoubleQuotes(line)),
+      /^(?=.*\\[nrt])(?=.*\\[^nrt"$`])/s.test(inDoubleQuotes(line)),
     `has a backslash that would turn the next letter into a control character. ${AS_TEXT}`,
   ],
   [

@@ -13,6 +13,7 @@ import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { ROOT } from '../shared/root.mjs';
 import { fileSchemaText } from './fileSchema.mjs';
+import { noticesOf, withNotices } from './notices.mjs';
 
 /** ssh2 asks for native parts inside try/catch; we give it a module that throws, so it never finds a stranger's. */
 const noNative = {
@@ -140,8 +141,8 @@ const bundledPrograms = {
       namespace: 'bundled',
     }));
     build.onLoad({ filter: /.*/, namespace: 'bundled' }, async ({ path: file }) => {
-      const { outputFiles } = await esbuild.build({ ...common, entryPoints: [file], minify: true, write: false });
-      return { contents: outputFiles[0].text, loader: 'text' };
+      const result = await esbuild.build({ ...common, entryPoints: [file], minify: true, write: false });
+      return { contents: withNotices(result), loader: 'text' };
     });
   },
 };
@@ -218,19 +219,24 @@ export async function buildExtension({ minify = true, sourcemap = true, outdir =
     }),
     fileSchemaText().then((text) => writeIfChanged(path.resolve(ROOT, outdir, 'deis.schema.json'), Buffer.from(text))),
   ]);
+  const notices = noticesOf(...[extension, practice, agent, pages].map(({ metafile }) => metafile));
+  await writeIfChanged(path.resolve(ROOT, outdir, 'ThirdPartyNotices.txt'), Buffer.from(notices));
   return { extension: extension.metafile, practice: practice.metafile, agent: agent.metafile, pages: pages.metafile };
 }
 
 /** The program on every Swarm node. The same source gives the same file in every kind of build: nodes are updated by its hash. */
-export function buildAgent(outdir = 'dist', plugins = []) {
-  return bundle({
+export async function buildAgent(outdir = 'dist', plugins = []) {
+  const result = await esbuild.build({
     ...common,
     plugins: [...common.plugins, ...plugins],
     minify: true,
     entryPoints: ['src/agent/daemon/main.ts'],
     outfile: path.join(outdir, 'agent.cjs'),
     format: 'cjs',
+    write: false,
   });
+  await writeIfChanged(result.outputFiles[0].path, Buffer.from(withNotices(result)));
+  return result;
 }
 
 /** The practice cloud alone: ES modules, parts of which are loaded when first used. */

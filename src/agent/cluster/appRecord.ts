@@ -78,6 +78,10 @@ export const AppRecord = v.looseObject({
   checks: v.optional(ChecksRecord),
   /** Of the files that create its tables, as they were when a deploy last ran or named them. */
   tableHashes: v.optional(TableHashes),
+  /** The same without comments, by the hash of each file. */
+  tableCodeHashes: v.optional(TableHashes),
+  /** The script of `init` that has begun to create the tables, and has not succeeded. */
+  unfinishedInit: v.optional(v.string()),
   /** Of the schema with which `init` has run. It counts until the app has a release. */
   schemaHash: v.optional(v.string()),
   /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */

@@ -30,6 +30,7 @@ import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
 import { withCommandSource } from './commandSource';
 import { createTables, namingAppliedSql } from '../sql/createTables';
+import { hashesAfter } from '../sql/gaps';
 import type { Tables } from '../../../core/model/deploys/tables';
 import { hideUnstoredValues } from '../values/hideOutput';
 
@@ -180,7 +181,7 @@ async function carryOut(
   const { tables } = wanted;
   const isRelease = app.releases[0]?.id === id;
   const data = isRelease ? withRevisedStop(wanted.data) : wanted.data;
-  const tableHashes = tables?.hashes ?? app.tableHashes;
+  const hashes = hashesAfter(app, tables);
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
   // The release command may need those files too.
@@ -196,12 +197,13 @@ async function carryOut(
         agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, kept);
       },
     };
+    const noteUnfinished = (unfinishedInit: string | undefined) => edit((record) => ({ ...record, unfinishedInit }));
     // The tables stay, even if this release does not start.
     if (
       tables !== undefined &&
-      (await createTables(agent, stream, { app, data, tables, onApplied }, watch, before.build))
+      (await createTables(agent, stream, { app, data, tables, onApplied, noteUnfinished }, watch, before.build))
     )
-      await edit((record) => ({ ...record, tableHashes, schemaHash: data.build?.schemaHash }));
+      await edit((record) => ({ ...record, ...hashes, schemaHash: data.build?.schemaHash }));
     else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build ?? app);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
       await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
@@ -218,9 +220,10 @@ async function carryOut(
     running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
-    await edit(({ change, plan = running.plan, builtOn, checks, modes }) => ({
+    await edit(({ change, plan = running.plan, builtOn, checks, modes, unfinishedInit }) => ({
       ...running,
-      tableHashes,
+      ...hashes,
+      unfinishedInit,
       newFolder,
       change,
       plan,

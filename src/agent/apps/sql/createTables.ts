@@ -19,8 +19,11 @@ import type { Agent } from '../agent';
 import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases, type Connection } from './emptyDatabase';
 import { applyLaterSql, connectToOwn, describeIncluded, describeOpen, type Release } from './laterSql';
 import { runReleaseCommand, type ReleaseWatch } from '../containers/oneOff';
+import { linesOfFirstAccepted } from './gaps';
 import { KNOWS_OPEN, toLine, type Entry } from './sqlRecord';
 import { interactivePushOf } from '../../../core/model/deploys/releaseCommands';
+
+const MAX_OF_SCRIPT = 300;
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
@@ -84,7 +87,8 @@ async function applyFirstSql(agent: Agent, stream: Stream, { tables, onApplied }
     if (runs.has(each.file)) return [{ ...each, state: 'ran' }];
     return dismiss.includes(each.file) ? [{ ...each, state: 'skipped' }] : [];
   });
-  const record = { lines: [...entries, KNOWS_OPEN].map(toLine) };
+  const left = files.filter(({ file }) => !runs.has(file) && !dismiss.includes(file));
+  const record = { lines: [...[...entries, KNOWS_OPEN].map(toLine), ...linesOfFirstAccepted(left)] };
   const warn = (text: string): void => stream.send({ event: 'warning', text });
 
   stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
@@ -93,7 +97,7 @@ async function applyFirstSql(agent: Agent, stream: Stream, { tables, onApplied }
   onApplied(names);
   for (const text of [`Applied ${joinNames(names)} to the empty database.`, ...leftOut])
     stream.send({ event: 'output', text });
-  const added = files.flatMap(({ file }) => (runs.has(file) || dismiss.includes(file) ? [] : file));
+  const added = left.map(({ file }) => file);
   describeIncluded(texts, (file) => dismiss.includes(file)).forEach(warn);
   describeOpen(tables, { added, unknown: [] }).forEach(warn);
   describeLeftOut(tables.notes?.filter(({ file }) => !dismiss.includes(file))).forEach(warn);
@@ -121,7 +125,7 @@ async function runScript(
     if (!hasFailed || isEmpty === undefined) throw error;
     const effect = isEmpty
       ? RUNS_AGAIN
-      : 'The database now has tables, so the script runs again only if you drop them with Open psql.';
+      : 'The database now has some of its tables. Drop them with Open psql before the next deploy, so that "init" runs again.';
     throw error.withMessage(`${error.message} ${effect}`);
   }
 }
@@ -160,6 +164,27 @@ function stillEmpty({ scripts }: Tables, printed: string | undefined): AgentErro
   );
 }
 
+/** Until the last script has ended, the app's record says that its tables may be incomplete. */
+async function runInit(agent: Agent, stream: Stream, release: Release, connection: Connection, watch: ReleaseWatch) {
+  const { app, data, tables, noteUnfinished } = release;
+  await noteUnfinished(tables.scripts.length === 0 ? undefined : tables.scripts.join(' && ').slice(0, MAX_OF_SCRIPT));
+  try {
+    if (tables.sql.length > 0) await applyFirstSql(agent, stream, release, connection);
+    else for (const text of describeLeftOut(tables.notes)) stream.send({ event: 'warning', text });
+    const errors: (string | undefined)[] = [];
+    for (const command of tables.scripts) errors.push(await runScript(stream, release, command, watch));
+    // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.
+    // Prisma's exit code can be trusted, and its schema may have no model yet.
+    const isTrusted = tables.scripts.every((command) => interactivePushOf(command)?.includes('prisma') === true);
+    if (tables.sql.length === 0 && !isTrusted && (await hasOnlyEmptyDatabases(app, data)))
+      throw stillEmpty(tables, errors.find(Boolean));
+  } catch (error) {
+    if (await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(false))) await noteUnfinished(undefined);
+    throw error;
+  }
+  await noteUnfinished(undefined);
+}
+
 /** Adds to a failure which files `work` has applied, because the old code goes on with the changed tables. */
 export async function namingAppliedSql<T>(work: (onApplied: Release['onApplied']) => Promise<T>): Promise<T> {
   const applied: string[] = [];
@@ -193,6 +218,7 @@ export async function createTables(
   before: Build | undefined,
 ): Promise<boolean> {
   const { app, data, tables } = release;
+  if (tables.unwatched !== undefined) return false;
   const stream = sayingHowToGetFile(given, release);
   if (!createsTables(tables)) {
     const text = await nameUnchosen(agent, stream, release, before);
@@ -212,14 +238,6 @@ export async function createTables(
     return false;
   }
 
-  if (tables.sql.length > 0) await applyFirstSql(agent, stream, release, connection);
-  else for (const text of describeLeftOut(tables.notes)) stream.send({ event: 'warning', text });
-  const errors: (string | undefined)[] = [];
-  for (const command of tables.scripts) errors.push(await runScript(stream, release, command, watch));
-  // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.
-  // Prisma's exit code can be trusted, and its schema may have no model yet.
-  const isTrusted = tables.scripts.every((command) => interactivePushOf(command)?.includes('prisma') === true);
-  if (tables.sql.length === 0 && !isTrusted && (await hasOnlyEmptyDatabases(app, data)))
-    throw stillEmpty(tables, errors.find(Boolean));
+  await runInit(agent, stream, release, connection, watch);
   return true;
 }

@@ -20,6 +20,7 @@ import { fallBackTo } from '../../system/unexpected';
 import type { Agent } from '../agent';
 import { connectionOf, hasOnlyEmptyDatabases, usesOnlyOwnDatabases, type Connection } from './emptyDatabase';
 import { withLogins } from '../containers/oneOff';
+import { isSame, linesOfAccepted, toJudged } from './gaps';
 import { entriesOf, findNewEntries, findOpenFiles, readSqlRecord, toLine, type Entry } from './sqlRecord';
 
 export interface Release {
@@ -28,6 +29,8 @@ export interface Release {
   readonly tables: Tables;
   /** It hears of the files that have run, which stay applied even if the release fails. */
   readonly onApplied: (files: readonly string[]) => void;
+  /** Writes `unfinishedInit` of the app's record. */
+  readonly noteUnfinished: (script: string | undefined) => Promise<unknown>;
 }
 
 const NONE: OpenSqlFiles = { added: [], unknown: [], earlier: [] };
@@ -101,7 +104,7 @@ export function describeOpen(tables: Tables, { added: all, unknown }: OpenSqlFil
 export async function applyLaterSql(
   agent: Agent,
   stream: Stream,
-  { app, tables, onApplied }: Release,
+  { app, data, tables, onApplied }: Release,
   connection: Connection,
 ): Promise<ReadonlySet<string>> {
   const files = listSqlFiles(tables);
@@ -129,7 +132,8 @@ export async function applyLaterSql(
     ...chosen(dismiss, 'skipped'),
     ...ran,
   ];
-  let lines = [...record.lines, ...entries.map(toLine)];
+  const gained = [...entries.map(toLine), ...linesOfAccepted(toJudged(app, data, tables), record.lines)];
+  let lines = [...record.lines, ...gained];
   const options = { warn, record: { lines, replaces: record.checksum } };
   const texts = textsOf(tables, names);
   const write = () => agent.applySchema(connection, texts, stream.signal, options);
@@ -140,7 +144,7 @@ export async function applyLaterSql(
     onApplied(names);
     for (const text of [`Applied ${joinNames(names)} to the database.`, ...leftOut])
       stream.send({ event: 'output', text });
-  } else if (entries.length > 0 && (await write().catch(fallBackTo(undefined))) === undefined) {
+  } else if (gained.length > 0 && (await write().catch(fallBackTo(undefined))) === undefined) {
     // While the disks are nearly full, the database is read-only.
     lines = [...record.lines];
   }
@@ -152,7 +156,7 @@ export async function applyLaterSql(
   for (const text of describeIncluded(texts, (file) => !after.added.includes(file))) warn(text);
   for (const text of describeOpen(tables, after)) warn(text);
   if (advice !== undefined) warn(advice);
-  const isAsRecorded = ({ file, hash }: (typeof files)[number]): boolean =>
-    known.get(file)?.hash === hash && known.get(file)?.state !== 'unknown';
+  const isAsRecorded = (each: SqlFileHash): boolean =>
+    isSame(each, known.get(each.file)) && known.get(each.file)?.state !== 'unknown';
   return new Set([...open, ...files.filter(isAsRecorded).map(({ file }) => file)]);
 }

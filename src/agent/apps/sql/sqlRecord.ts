@@ -53,6 +53,16 @@ export function entriesOf(lines: readonly string[]): Map<string, Entry> {
   return new Map(parsed.flatMap(({ success, output }) => (success ? [[output.file, output] as const] : [])));
 }
 
+/** A file, as it was then, that differs from the database and stops no release. Earlier agents pass over such a line. */
+const Accepted = v.object({ ...Entry.entries, state: v.literal('accepted') });
+const AcceptedLine = v.pipe(v.string(), v.parseJson(), Accepted);
+
+export const toAcceptedLine = ({ file, hash, codeHash }: SqlFileHash): string =>
+  JSON.stringify({ state: 'accepted', file, hash, codeHash });
+
+export const acceptedOf = (lines: readonly string[]): SqlFileHash[] =>
+  lines.map((line) => v.safeParse(AcceptedLine, line)).flatMap(({ success, output }) => (success ? output : []));
+
 /** The hashes of the files with which the app was last released. */
 type Released = Readonly<Record<string, string>> | undefined;
 

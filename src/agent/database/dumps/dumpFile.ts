@@ -67,8 +67,8 @@ async function* gunzip(stream: Bytes): Bytes {
 }
 
 function readArchive(stdin: Bytes, signal: AbortSignal): Bytes {
-  // --create also prints the settings of the database, so that the user learns of them.
-  const command = [...unprivileged('pg_restore'), '--file=-', '--create', '--no-owner', '--no-privileges'];
+  // --create also prints the settings of the database, so that the user learns of them. The grants show whether it has had roles.
+  const command = [...unprivileged('pg_restore'), '--file=-', '--create', '--no-owner'];
   const explain = ([line = '']: string[]): AgentError =>
     badDump(
       line.includes('unsupported version')

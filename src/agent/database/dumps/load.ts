@@ -13,7 +13,7 @@ import { listTables } from './countRows';
 import { readSql } from './dumpFile';
 import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
 import { readEarlierFailure, readMissing } from './missing';
-import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
+import { DumpedRoles, UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
 import { chooseCollation, CREATING_DATABASE } from './sorting';
 import { splitSql } from './splitSql';
 import { unlessAborted } from '../../../adapters/net/abort';
@@ -41,6 +41,8 @@ export interface Loaded {
   readonly missing: readonly string[];
   /** What is restored, but has no effect here. */
   readonly wontWork: readonly string[];
+  /** The tables whose row level security has bound a role of the dump, and binds nobody here. */
+  readonly unbound: readonly string[];
   /** The rows in the dump, with the keys of `countRows`. A table has no entry if its number can't be known. */
   readonly dumpedRows: ReadonlyMap<string, number>;
   /** The value of search_path that the database needs, if not the default. It is a list of names, quoted as in SQL. */
@@ -125,6 +127,7 @@ export async function loadDump(
 ): Promise<Loaded> {
   const { database, login, sockets } = target;
   const adapter = new Adapter();
+  const roles = new DumpedRoles();
   // The pause must come after the unpacking, because the compressed bytes in a pipe can stand for hundreds of megabytes.
   const sql = pace(readSql(dump, signal, adapter.saved));
   // An upload may stall without noticing `signal`.
@@ -140,7 +143,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
   const place = { database, sockets, signal, timeoutMs: 5 * MINUTE };
   await runSql(`${ADD_LOCALE_NAMES}\n${ALLOW_MODDATETIME}\n${CREATE_HELPER}`, place);
   try {
-    await runPsql(target, adapter.adapt(whole), signal);
+    await runPsql(target, adapter.adapt(roles.watch(whole)), signal);
   } catch (error) {
     if (!(error instanceof UnknownObject)) throw error;
     throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(fallBackTo(''))));
@@ -154,6 +157,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     notes: [...adapter.notes],
     missing,
     wontWork: warnOfRowSecurity(unprotected.map(({ name }) => name)),
+    unbound: roles.hasOwnRole ? unprotected.map(({ name }) => name) : [],
     dumpedRows: adapter.rows.of(tables),
     ...(searchPath !== undefined && { searchPath }),
   };

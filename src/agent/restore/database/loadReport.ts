@@ -8,10 +8,11 @@ const LoadReport = v.object({
   notes: v.array(v.string()),
   missing: v.array(v.string()),
   wontWork: v.optional(v.array(v.string()), []),
+  unbound: v.optional(v.array(v.string()), []),
 });
 type LoadReport = v.InferOutput<typeof LoadReport>;
 
-const NOTHING: LoadReport = { notes: [], missing: [], wontWork: [] };
+const NOTHING: LoadReport = { notes: [], missing: [], wontWork: [], unbound: [] };
 /** Far more than `loadDump` reports, but the review still fits into one line of a stream. */
 const MAX_CHARACTERS = 2_000_000;
 

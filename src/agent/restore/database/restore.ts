@@ -54,7 +54,7 @@ export const load = (
 ALTER DATABASE ${database} RENAME TO ${id};
 ALTER DATABASE ${id} RESET ALL;
 ${loaded.searchPath === undefined ? '' : storePathScript(id, loaded.searchPath)}
-${storeReportScript(id, { title: choices.title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork] })}
+${storeReportScript(id, { title: choices.title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork], unbound: [...loaded.unbound] })}
 COMMIT;`,
       SLOW,
     );

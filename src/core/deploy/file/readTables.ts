@@ -6,6 +6,7 @@ import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';
 import { isSqlName, withTablesFirst } from '../sql/migrations';
 import { findPasswordWriters } from '../sql/passwords';
+import { haveOwnRole } from '../sql/rowSecurity';
 import { describeSql, hashOfCode, hashOfSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
 import { findUndoing } from '../sql/undoing';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
@@ -222,7 +223,8 @@ export async function readTables(
       settled,
     )),
   ];
-  const tables = { sql, scripts, hashes, codeHashes, later, notes };
+  const hasOwnRole = haveOwnRole([...new Set([...seen.values(), ...used])]);
+  const tables = { sql, scripts, hashes, codeHashes, later, notes, hasOwnRole };
   if (base === undefined) return tables;
   const first = wholeText({ name: base, text: '' });
   return { ...tables, sql: [], later: [first, ...sql, ...later], hashes: { ...hashes, [base]: SKIPPED_HASH } };

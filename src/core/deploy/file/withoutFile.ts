@@ -7,10 +7,11 @@ import type { Tables } from '../../model/deploys/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
 import { SQL_SEARCH } from '../sql/migrations';
-import { isInIgnored } from '../sql/sqlFile';
-import type { DeclaredApp } from './appFile';
+import { hashOfCode, hashOfSql, isInIgnored } from '../sql/sqlFile';
+import type { AppFile, DeclaredApp } from './appFile';
 import { openSqlProject, readTables } from './readTables';
 import type { AppKeys } from './schema';
+import { findUnlistedSql } from './unlistedSql';
 
 export interface RecordedApp {
   readonly app: string;
@@ -82,24 +83,31 @@ export async function findRecordedInit(
   return init;
 }
 
+/** As in a deis.jsonc that says only where each app of the site is. */
+function asDeclared(recorded: RecordedApp, keys: Partial<DeclaredApp> = {}): [AppFile, DeclaredApp] {
+  const app = { key: recorded.app, folder: plannedApp(recorded.kept, recorded.app)?.build?.place, ...keys };
+  const others = placesOfOthers(recorded).map(([key, folder]) => ({ key, folder }));
+  return [{ text: '', tree: undefined, apps: [app, ...others] }, app];
+}
+
+/** Nothing of these runs. They only show whether the app's SQL has changed since its release. */
+async function readUnwatched(folders: FolderReader, top: string, recorded: RecordedApp): Promise<Tables> {
+  const found = await findUnlistedSql(await openSqlProject(folders, top), ...asDeclared(recorded), new Set());
+  const unwatched = found.flatMap(({ file: { name, kind, text } }) =>
+    kind === 'unread' ? [] : { file: name, hash: hashOfSql(text), codeHash: hashOfCode(text) },
+  );
+  return { sql: [], scripts: [], hashes: {}, unwatched };
+}
+
 /** As for a file with the lines that the release has recorded. Null: they can't be read from `top`. */
 async function readAsRecorded(folders: FolderReader, top: string, recorded: RecordedApp, { fields }: FileRecord) {
   const init = await findRecordedInit(folders, top, recorded);
   if (init === undefined) return null;
-  const app: DeclaredApp = {
-    key: recorded.app,
-    folder: plannedApp(recorded.kept, recorded.app)?.build?.place,
-    database: fieldId('database') in fields,
-    release: fields[fieldId('command', 'release')],
-    init,
-  };
-  const others = placesOfOthers(recorded).map(([key, folder]) => ({ key, folder }));
-  return await readTables(folders, top, { text: '', tree: undefined, apps: [app, ...others] }, app).catch(
-    (error: unknown) => {
-      if (ClusterError.is(error, 'invalidInput')) return null;
-      throw error;
-    },
-  );
+  const keys = { database: fieldId('database') in fields, release: fields[fieldId('command', 'release')], init };
+  return await readTables(folders, top, ...asDeclared(recorded, keys)).catch((error: unknown) => {
+    if (ClusterError.is(error, 'invalidInput')) return null;
+    throw error;
+  });
 }
 
 /** The app's SQL, and a sentence for all that is not applied. `top` is the folder that its site was deployed from, if that is at hand. */
@@ -115,7 +123,7 @@ export async function readWithoutFile(
   const isUnwatched = hasInit ? tables === null : hasSqlFiles && !hadFile(recorded);
   const isFromCompose = kept?.usesCompose === true && !hadFile(recorded);
   return {
-    tables: tables ?? undefined,
+    tables: isUnwatched && top !== undefined ? await readUnwatched(folders, top, recorded) : (tables ?? undefined),
     unapplied: [
       ...(isFromCompose ? [describeCompose(kept.app)] : []),
       ...(isUnwatched ? [describeUnwatched(app)] : []),

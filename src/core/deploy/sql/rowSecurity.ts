@@ -2,37 +2,58 @@
 import { textsOf, type SqlAnswer, type Tables } from '../../model/deploys/tables';
 import { joinNames } from '../../model/format';
 import { describeSql, type SqlFile } from './sqlFile';
-import { outlineOf } from './statements';
+import { codeOf, outlineOf } from './statements';
 
 /** The statements that create a role, or that only make sense with one. */
 const OF_OWN_ROLE =
   /\bcreate (?:role|user) |\bset (?:local )?role |\b(?:grant|create policy) [^;]{1,2000}? to (?!public\b|current_user\b)/;
 
-/**
- * Names the first of the files that `isJudged` whose row level security has no effect. Without `hasOwnRole`, it has had none on the
- * developer's computer either.
- */
-export function findUnbound(sql: readonly SqlFile[], isJudged: (name: string) => boolean = () => true) {
+/** Without a role of its own, row level security has had no effect on the developer's computer either. */
+export const namesOwnRole = (sql: string): boolean =>
+  /role|user|grant|policy/i.test(sql) && OF_OWN_ROLE.test(outlineOf(sql));
+
+export const haveOwnRole = (sql: readonly SqlFile[]): boolean =>
+  sql.some(({ isForSupabase, text }) => !isForSupabase && namesOwnRole(text));
+
+/** The names of the tables are not known if the file computes its statements. */
+function listSecured({ name, text, rowSecurity: { enabled } }: SqlFile): readonly string[] {
+  const code = enabled.length === 0 && /\bsecurity\b/i.test(text) ? codeOf(text) : '';
+  const isComputed = /execute.*enablerowlevelsecurity/i.test(code) && !/forcerowlevelsecurity/i.test(code);
+  return isComputed ? [`the tables in ${name}`] : enabled;
+}
+
+/** The tables whose row level security has no effect, each with the file that turns it on. */
+export function findUnbound(sql: readonly SqlFile[]): Map<string, string> {
   const files = sql.filter(({ kind, isForSupabase }) => kind !== 'unfit' && !isForSupabase);
   const forced = new Set(files.flatMap(({ rowSecurity }) => rowSecurity.forced));
-  const openIn = ({ name, rowSecurity }: SqlFile): string[] =>
-    isJudged(name) ? rowSecurity.enabled.filter((table) => !forced.has(table)) : [];
-  const source = files.find((file) => openIn(file).length > 0)?.name;
-  if (source === undefined) return undefined;
-  return {
-    source,
-    text: `The row level security of ${joinNames([...new Set(files.flatMap(openIn))])} has no effect, so the app sees all rows. The project's database roles are not created, and the app connects as the owner of its tables, which PostgreSQL exempts from their policies. Add "ALTER TABLE … FORCE ROW LEVEL SECURITY" for each table.`,
-    hasOwnRole: sql.some((file) => !file.isForSupabase && OF_OWN_ROLE.test(outlineOf(file.text))),
-  };
+  return new Map(
+    files.flatMap((file) => listSecured(file).flatMap((table) => (forced.has(table) ? [] : [[table, file.name]]))),
+  );
+}
+
+export const describeUnbound = (tables: readonly string[]): string =>
+  `The row level security of ${joinNames(tables)} has no effect, so the app sees all rows. The project's database roles are not created, and the app connects as the owner of its tables, which PostgreSQL exempts from their policies. Add "ALTER TABLE … FORCE ROW LEVEL SECURITY" for each table.`;
+
+/** The tables that a role of the project would protect once the files `running` have followed those that are `present`, and not before. */
+export function findNewlyUnbound(tables: Tables, present: readonly string[], running: readonly string[]): string[] {
+  const texts = textsOf(tables, [...present, ...running]);
+  if (running.length === 0 || !texts.some(({ text }) => /\brow\s+level\s+security\b/i.test(text))) return [];
+  const all = texts.map(({ file, text }) => describeSql(file, text));
+  const before = all.filter(({ name }) => !running.includes(name));
+  const bringsRole = haveOwnRole(all.filter(({ name }) => running.includes(name)));
+  const hadRole = haveOwnRole(before) || (tables.hasOwnRole === true && !bringsRole);
+  const known = findUnbound(hadRole ? before : []);
+  return hadRole || bringsRole ? [...findUnbound(all).keys()].filter((table) => !known.has(table)) : [];
 }
 
 /** The refusal of later files that are about to run. Undefined: they may. */
 export function findUnboundStep(tables: Tables, { apply }: SqlAnswer): string | undefined {
-  if (!textsOf(tables, apply).some(({ text }) => /\brow\s+level\s+security\b/i.test(text))) return undefined;
-  const all = textsOf(tables, [...tables.sql.map(({ file }) => file), ...apply]);
-  const found = findUnbound(
-    all.map(({ file, text }) => describeSql(file, text)),
-    (name) => apply.includes(name),
+  const unbound = findNewlyUnbound(
+    tables,
+    tables.sql.map(({ file }) => file),
+    apply,
   );
-  return found?.hasOwnRole === true ? `Nothing was released because of ${found.source}. ${found.text}` : undefined;
+  return unbound.length === 0
+    ? undefined
+    : `Nothing was released because of ${joinNames(apply)}. ${describeUnbound(unbound)}`;
 }

@@ -37,6 +37,10 @@ export interface Tables {
   /** The app's other SQL files. An empty database gets only those that the user picks. */
   readonly later?: SqlText[] | undefined;
   readonly notes?: SqlNote[] | undefined;
+  /** One of the app's SQL files, which need not run, has a database role of its own. */
+  readonly hasOwnRole?: boolean | undefined;
+  /** All SQL files of an app without a deis.jsonc, if nothing says which of them to run. The other fields are then empty. */
+  readonly unwatched?: SqlFileHash[] | undefined;
   readonly answer?: SqlAnswer | undefined;
 }
 

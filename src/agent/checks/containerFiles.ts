@@ -37,6 +37,8 @@ function locate({ root, mountedAt }: Area, path: string): number | undefined {
 export interface OpenFile {
   readonly size: number;
   readonly changedAt: number;
+  /** When it last got new content, a name or an owner. Unlike `changedAt`, no program can set it. */
+  readonly touchedAt: number;
   /** Gives fewer bytes at the file's end. */
   read(position: number, length: number): Buffer;
 }
@@ -57,7 +59,8 @@ export async function withFile<T>(
   };
   try {
     const found = fstatSync(located);
-    return found.isFile() ? await use({ size: found.size, changedAt: found.mtimeMs, read }) : undefined;
+    const { size, mtimeMs: changedAt, ctimeMs: touchedAt } = found;
+    return found.isFile() ? await use({ size, changedAt, touchedAt, read }) : undefined;
   } finally {
     if (opened !== undefined) closeSync(opened);
     closeSync(located);

@@ -1,20 +1,58 @@
 /** Which files are data, by their place and their first bytes. There is no I/O here. */
 import path from 'node:path';
+import { isInFolder } from '../../core/model/data/folders';
 
 const SYSTEM_PLACE = /^\/(?:tmp|run|var\/(?:tmp|log|lib\/(?:apt|dpkg|rpm|nginx))|usr\/(?:local\/)?lib)(?:\/|$)/;
 /** Strapi keeps its database in `.tmp`, so that name is not among them. */
-const TEMPORARY = /cache|[/_-]te?mp(?:\/|$)|\/thumb(?:nail)?s(?:\/|$)/i;
+const TEMPORARY = /[/_-]te?mp(?:\/|$)|\/thumb(?:nail)?s(?:\/|$)/i;
 const PACKAGES = /\/(?:node_modules|(?:site|dist)-packages|\.git|\.npm|\.yarn|\.bun|\.?pnpm(?:-store)?)(?:\/|$)/;
 const COMPILED = /\/(?:\.next\/(?:server|static|dev)|\.nuxt|\.svelte-kit|_astro|dist\/assets)(?:\/|$)/;
 /** A browser that renders PDFs keeps its profile in SQLite. */
 const BROWSER_PROFILE = /\/(?:\.pki|\.mozilla|\.config\/(?:chromium|google-chrome[\w-]{0,20}))(?:\/|$)/;
-/** Besides caches, these are the timer of Celery and the index of Nuxt Content. Both are made again at a start. */
-const DERIVED_FILE = /cache|\.(?:tmp|part)$|^celerybeat-schedule|^contents\.sqlite$/i;
+/** The last two are the timer of Celery and the index of Nuxt Content. Both are made again at a start. */
+const DERIVED_FILE = /\.(?:tmp|part)$|^celerybeat-schedule|^contents\.sqlite$/i;
+/** The word itself, or one of the names that programs form with it. `geocaches` and `cachet` are something else. */
+const CACHE =
+  /(?<![a-z])(?:py|op|c|scc|ca|go|eh|mem|disk|file|http|web|page|image|img|tile|font|\w*lint)?cache(?:s|d|dir|db|files?)?(?![a-z])/i;
+const UPLOAD_FOLDER = /upload|^attachments?$|^media$/i;
 
-export const holdsNoData = (folder: string): boolean =>
-  [SYSTEM_PLACE, TEMPORARY, PACKAGES, COMPILED, BROWSER_PROFILE].some((place) => place.test(folder));
+/** The app's own folder may have any name, so only the rest of a path says what it holds. */
+function withoutWorkDir(place: string, workDir: string): string {
+  if (isInFolder(place, workDir)) return '';
+  return isInFolder(workDir, place) ? place.slice(workDir.length) : place;
+}
 
-export const isDerived = (file: string): boolean => DERIVED_FILE.test(path.posix.basename(file));
+const namesCache = (text: string): boolean => CACHE.test(text.replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' '));
+
+/** Visitors choose the names of such files. */
+export const isAmongUploads = (file: string, workDir: string): boolean =>
+  withoutWorkDir(path.posix.dirname(file), workDir)
+    .split('/')
+    .some((name) => UPLOAD_FOLDER.test(name));
+
+export const holdsNoData = (folder: string, workDir: string): boolean =>
+  [SYSTEM_PLACE, TEMPORARY, PACKAGES, COMPILED, BROWSER_PROFILE].some((place) => place.test(folder)) ||
+  namesCache(withoutWorkDir(folder, workDir));
+
+export function isDerived(file: string, workDir: string): boolean {
+  const name = path.posix.basename(file);
+  return DERIVED_FILE.test(name) || (namesCache(name) && !isAmongUploads(file, workDir));
+}
+
+const RUNTIME_FOLDER = /\/(?:[._]?(?:logs?|sessions?|pids?)|flask_session)\//i;
+/** With the endings of rotated logs. LevelDB and others keep their newest records in a file such as `000003.log`. */
+const RUNTIME_FILE =
+  /^(?!0\d+\.log$).*[._-]log(?:[._-][\d._-]+)?(?:\.gz)?$|^(?:log\.txt|nohup\.out|\.sessions\.json)$|^sess_|\.pid$/i;
+/** What Laravel, Next.js, Django, Tomcat, Streamlit, Java and Python make again when it is missing. */
+const REMADE =
+  /\/(?:storage\/framework|\.next|staticfiles|work\/(?:Catalina|Tomcat)|\.java\/fonts)\/|\/\.streamlit\/machine_id|\.pyc$/;
+
+/** Logs, sessions, pid files and the output of frameworks. A file of a known format counts even there. */
+export function isByproduct(file: string, workDir: string): boolean {
+  if (REMADE.test(file)) return true;
+  if (isAmongUploads(file, workDir)) return false;
+  return RUNTIME_FOLDER.test(withoutWorkDir(file, workDir)) || RUNTIME_FILE.test(path.posix.basename(file));
+}
 
 /** So many of a file's first bytes tell its kind. */
 export const HEAD_BYTES = 512;
@@ -34,10 +72,10 @@ const RECORDS = /^\s*(?:\{\s*"[^"]*"\s*:\s*)?\[\s*\{/;
 /** By then, a process has written the settings and manifests that it makes again at each start. */
 export const START_MS = 2 * 60_000;
 
+export const isJsonName = (file: string): boolean => /\.(?:json|jsonl|ndjson)$/i.test(file);
+
 export const mayBeJsonData = (file: string, head: Buffer): boolean =>
-  /\.(?:json|jsonl|ndjson)$/i.test(file) &&
-  !NO_RECORDS.test(file) &&
-  /^\s*[[{]\s*[^\s\]}]/.test(head.toString('latin1'));
+  isJsonName(file) && !NO_RECORDS.test(file) && /^\s*[[{]\s*[^\s\]}]/.test(head.toString('latin1'));
 
 export const startsWithRecords = (head: Buffer): boolean => RECORDS.test(head.toString('latin1'));
 
@@ -53,8 +91,6 @@ const FORMATS = [
 /** What such files are called in an image. An icon is often a PNG. */
 export const DOCUMENT_NAME =
   /\.(?:jpe?g|png|gif|tiff?|webp|heic|avif|svg|ico|mp4|m4[av]|mov|pdf|ai|rtf|docx?|xlsx?|pptx?|od[tsp]|epub|txt|csv|json)$/i;
-
-const UPLOAD_FOLDER = /upload|^attachments?$|^media$/i;
 
 /** Plain text has no signature, so it counts only in a folder that is named for uploads. */
 export function isDocument(file: string, head: Buffer): boolean {
@@ -75,4 +111,21 @@ export function uploadFolderOf(file: string, workDir: string): string {
   const named = names.findIndex((name, index) => index >= first && UPLOAD_FOLDER.test(name));
   const last = names.findLastIndex((name, index) => index <= first || !GENERATED_NAME.test(name));
   return `/${names.slice(0, (named >= 0 ? named : last) + 1).join('/')}`;
+}
+
+/** Folders that many programs share, such as a home. */
+const COMMON_FOLDER = /^\/(?:root|etc|opt|srv|mnt|(?:home|var|usr(?:\/local)?)\/[^/]+)(?=\/)/;
+
+/**
+ * The folder by which a file of any other format is named and dismissed. It ends before the first generated name, so that the next such
+ * file has the same one. The working directory and a common folder stand only for the files directly in them, and are the `base`.
+ */
+export function placeOf(file: string, workDir: string): { folder: string; base: string } {
+  const common = COMMON_FOLDER.exec(file)?.[0] ?? '';
+  const base = isInFolder(workDir, file) && workDir.length > common.length ? workDir : common;
+  const names = file.slice(base.length).split('/').slice(1, -1);
+  const named = names.findIndex((name) => UPLOAD_FOLDER.test(name)) + 1;
+  const generated = names.findIndex((name, index) => index > 0 && GENERATED_NAME.test(name));
+  const kept = names.slice(0, Math.min(...[named, generated, names.length].filter((end) => end > 0)));
+  return { folder: [base, ...kept].join('/') || '/', base: base || '/' };
 }

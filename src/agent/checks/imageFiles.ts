@@ -13,9 +13,9 @@ const UNRELATED = /\/(?:node_modules|__pycache__|locale|\.git)$|^\/usr\/(?:inclu
 /** A build may add a hash to the name: `logo.3f2a.png`, `logo-3f2a.png`. */
 const keyOf = (file: string, size: number): string => `${path.posix.basename(file).split(/[.-]/, 1).join()} ${size}`;
 
-function hasSamePages(a: OpenFile, b: OpenFile): boolean {
+function hasSameBytes(a: OpenFile, b: OpenFile, from: number): boolean {
   if (a.size !== b.size) return false;
-  for (let at = SQLITE_HEADER_BYTES; at < Math.min(a.size, COMPARED.bytes); at += COMPARED.atOnce)
+  for (let at = from; at < Math.min(a.size, COMPARED.bytes); at += COMPARED.atOnce)
     if (!a.read(at, COMPARED.atOnce).equals(b.read(at, COMPARED.atOnce))) return false;
   return true;
 }
@@ -30,8 +30,22 @@ export class ImageFiles {
 
   async hasDatabase(file: string, written: OpenFile): Promise<boolean> {
     this.#databases ??= this.#find(isSqliteName, SEARCHED_ENTRIES.databases);
+    const hasSamePages = (original: OpenFile): boolean => hasSameBytes(original, written, SQLITE_HEADER_BYTES);
     for (const each of [...this.layers.map((layer) => ({ layer, file })), ...(await this.#databases)])
-      if ((await withFile(each.layer, each.file, (original) => hasSamePages(original, written))) === true) return true;
+      if ((await withFile(each.layer, each.file, hasSamePages)) === true) return true;
+    return false;
+  }
+
+  /** Whether the image has the same file at the same place. */
+  async hasFile(file: string, written: OpenFile): Promise<boolean> {
+    const isSame = (original: OpenFile): boolean =>
+      original.size === written.size &&
+      (original.changedAt === written.changedAt ||
+        (written.size <= COMPARED.bytes && hasSameBytes(original, written, 0)));
+    for (const layer of this.layers) {
+      const found = await withFile(layer, file, isSame);
+      if (found !== undefined) return found;
+    }
     return false;
   }
 

@@ -8,7 +8,8 @@ import { askPeer } from '../cluster/peers';
 import type { AppRecord } from '../cluster/appRecord';
 import { SECOND } from '../system/timing';
 
-export const ReleaseQuery = v.object({ app: AppName, version: v.number() });
+/** `withOthers` also asks for the files that have no known format. */
+export const ReleaseQuery = v.object({ app: AppName, version: v.number(), withOthers: v.optional(v.boolean()) });
 type ReleaseQuery = v.InferOutput<typeof ReleaseQuery>;
 
 export const releaseOf = ({ name, releases }: AppRecord): ReleaseQuery => ({
@@ -34,13 +35,13 @@ export const askNode = (
   { view }: Agent,
   address: string,
   path: '/data' | '/copyData',
-  app: AppRecord,
+  query: ReleaseQuery,
   signal?: AbortSignal,
 ): Promise<IncomingMessage> =>
   askPeer(
     address,
     path,
-    { query: JSON.stringify(releaseOf(app)) },
+    { query: JSON.stringify(query) },
     {
       headers: { authorization: view.known.state.cluster?.secret ?? '' },
       idleMs: 30 * SECOND,

@@ -1,6 +1,6 @@
 /** The warnings in an app's record: storing, reading and dismissing them. */
 import { isDeepStrictEqual } from 'node:util';
-import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/apps/checks';
+import { isAboutData, OTHER_FILES, withoutDismissed, type AppWarning } from '../../core/model/apps/checks';
 import { formatUtc } from '../../core/model/apps/jobs';
 import { lossOf } from '../../core/model/cluster/diskLoss';
 import type { Input } from '../../protocol';
@@ -38,12 +38,21 @@ function warnIfStillClosed({ modes }: AppRecord): Finding[] {
   return [{ kind: 'stillClosed', subject, text }];
 }
 
-export function warningsOf(app: AppRecord): AppWarning[] {
-  const { findings, dismissed } = checksOf(app);
-  return [...findings, ...warnIfStillClosed(app)].map((each) =>
-    dismissed.some((one) => covers(one, each)) ? { ...each, isDismissed: true } : each,
+export const hasDismissed = (app: AppRecord, finding: Pick<Finding, 'kind' | 'subject'>): boolean =>
+  checksOf(app).dismissed.some((one) => covers(one, finding));
+
+/** Files of other formats are never stored as findings. Their dismissals are listed, so that the user can take them back. */
+const listDismissedFiles = (app: AppRecord): Finding[] =>
+  checksOf(app).dismissed.flatMap(({ kind, subject = '/' }) =>
+    kind === OTHER_FILES
+      ? { kind, subject, text: `A change erases what the app has written to ${subject}, without a question.` }
+      : [],
   );
-}
+
+export const warningsOf = (app: AppRecord): AppWarning[] =>
+  [...checksOf(app).findings, ...listDismissedFiles(app), ...warnIfStillClosed(app)].map((each) =>
+    hasDismissed(app, each) ? { ...each, isDismissed: true } : each,
+  );
 
 export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);
 

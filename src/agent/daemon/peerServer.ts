@@ -130,7 +130,11 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
     reply.write(data);
     return drained(reply);
   };
-  const processes = () => selectProcesses(agent.containers.list, v.parse(ReleaseQuery, query));
+  const processes = () =>
+    selectProcesses(agent.containers.list, v.parse(ReleaseQuery, query)).map((each) => ({
+      ...each,
+      healthyAt: agent.containers.healthyAt(each.id),
+    }));
   if (pathname === '/logs')
     await sendOwnLogs(agent, v.parse(LogQuery, Object.fromEntries(searchParams)), signal, (line) =>
       send(`${line === undefined ? '' : JSON.stringify(line)}\n`),
@@ -140,7 +144,8 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
   else if (pathname === '/failures') reply.write(JSON.stringify(listFailures(agent, v.parse(AppName, query))));
   else if (pathname === '/goodAnswers')
     reply.write(JSON.stringify(await agent.router.readGoodAnswers(v.parse(v.array(RequestKey), query))));
-  else if (pathname === '/data') reply.write(JSON.stringify(await findOwnData(processes())));
+  else if (pathname === '/data')
+    reply.write(JSON.stringify(await findOwnData(processes(), v.parse(ReleaseQuery, query).withOthers)));
   else if (pathname === '/copyData')
     await sendOwnData(processes(), (event) => {
       signal.throwIfAborted();

@@ -61,6 +61,8 @@ export class OwnContainers {
   readonly #outOfMemory = new Map<string, number>();
   /** By id: when it ended. */
   readonly #ended = new Map<string, number>();
+  /** By short id: when it first became healthy. Undefined from its start until then. */
+  readonly #healthyAt = new Map<string, number | undefined>();
   /** The short ids of the processes with a health check of their app. */
   #checked: string[] = [];
   /** By short id: how many health checks in a row it has failed. */
@@ -78,6 +80,11 @@ export class OwnContainers {
 
   failures(id: string): number {
     return this.#failures.get(id.slice(0, 12)) ?? 0;
+  }
+
+  /** Undefined also if the process had started before this agent. Docker keeps only the last checks, so it can't tell later. */
+  healthyAt(id: string): number | undefined {
+    return this.#healthyAt.get(id);
   }
 
   /** This is separate from `refresh`, which routers wait for: Docker does not describe a container while it starts or stops it. */
@@ -150,6 +157,7 @@ export class OwnContainers {
       if (Type !== 'container') onSwarmEvent();
       if (Type !== 'container' || Actor.Attributes[LABEL.type] === undefined) continue;
       if (Action === 'kill' && !this.#stopping.has(Actor.ID)) void this.#drain(Actor, timeNano / 1e6);
+      this.#noteHealth(Action, Actor.ID.slice(0, 12), timeNano / 1e6);
       if (Action === 'start') this.#ended.delete(Actor.ID);
       if (Action === 'oom') this.#outOfMemory.set(Actor.ID, timeNano / 1e6);
       if (Action === 'die') {
@@ -160,6 +168,13 @@ export class OwnContainers {
       }
       this.hints.announce();
     }
+  }
+
+  #noteHealth(action: string, id: string, time: number): void {
+    if (action === 'start') this.#healthyAt.set(id, undefined);
+    if (action === 'die') this.#healthyAt.delete(id);
+    if (action === 'health_status: healthy' && this.#healthyAt.has(id))
+      this.#healthyAt.set(id, this.healthyAt(id) ?? time);
   }
 
   #reportEnd({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): void {

@@ -4,6 +4,8 @@
 export const LOOK_MS = 15_000;
 
 export const FAILING_PATH = 'failingPath';
+/** Data in no known format. It counts only before a change, so it raises no alert and holds back nothing that runs unattended. */
+export const OTHER_FILES = 'files';
 
 /** The words of the tree for each kind. */
 const WARNING_LABELS = {
@@ -11,6 +13,7 @@ const WARNING_LABELS = {
   sqlite: 'SQLite data at risk',
   json: 'JSON data at risk',
   uploads: 'Uploads at risk',
+  [OTHER_FILES]: 'Files at risk',
   unchecked: 'Files not checked',
   debug: 'Development mode',
   missingFile: 'Missing script or style',

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, it, type TestContext } from 'node:test
 import { walk, withFile } from '../../../../src/agent/checks/containerFiles';
 import { sendDisk, sendOwnData } from '../../../../src/agent/checks/copyData';
 import { ImageFiles } from '../../../../src/agent/checks/imageFiles';
+import { RECORDED_WRITES } from './recordedWrites';
 import { findData, findOwnData, type Disk } from '../../../../src/agent/checks/writtenData';
 import type { AgentEvent } from '../../../../src/protocol';
 import { transport } from '../../../../src/agent/system/http';
@@ -47,6 +48,32 @@ const disk = (): Disk => ({
 });
 const found = async (): Promise<string[]> =>
   (await findData(disk())).map(({ kind, path, holdsCode }) => `${kind} ${path}${holdsCode ? ' with code' : ''}`);
+
+/** The data in no known format. By default, the process has been healthy for a minute. */
+async function others(more: Partial<Disk> = {}): Promise<string[]> {
+  const files: string[] = [];
+  await findData({ ...disk(), healthyAt: Date.now() - 60_000, ...more }, undefined, files);
+  return files.sort();
+}
+
+/** Each of these paths gets some text. */
+const named = (...paths: readonly string[]) => Object.fromEntries(paths.map((each) => [each, 'text']));
+
+/** The files of a copy, which must have no warning. */
+async function copy(): Promise<Record<string, string>> {
+  const files = new Map<string, string>();
+  let name = '';
+  await sendDisk('web.1', disk(), (event) => {
+    assert.ok(event.event === 'output', JSON.stringify(event));
+    if (event.text.startsWith(':')) {
+      name = event.text.replace(':web.1/', '');
+      assert.ok(!files.has(name), `${name} is sent twice.`);
+      files.set(name, '');
+    } else files.set(name, `${files.get(name)}${Buffer.from(event.text, 'base64').toString('latin1')}`);
+    return Promise.resolve();
+  });
+  return Object.fromEntries(files);
+}
 
 /** A process whose container has this storage driver. Gives what a look at it says, and the events of a copy. */
 async function lookAndCopy(test: TestContext, GraphDriver: object) {
@@ -189,16 +216,75 @@ describe('What a process has written', { skip: process.platform !== 'linux' && '
       'app/media/tmp/b.zip': 'PK',
     };
     write('upper', { ...wanted, 'app/a.db-shm': 'index', 'app/app.log': 'a line' });
-    write('upper', { 'app/media/shipped.png': PNG }, HOUR_AGO);
-    const files = new Map<string, string>();
-    let name = '';
-    await sendDisk('web.1', disk(), (event) => {
-      assert.ok(event.event === 'output', JSON.stringify(event));
-      if (event.text.startsWith(':')) files.set((name = event.text.replace(':web.1/', '')), '');
-      else files.set(name, `${files.get(name)}${Buffer.from(event.text, 'base64').toString('latin1')}`);
-      return Promise.resolve();
+    for (const layer of ['lower', 'upper']) write(layer, { 'app/media/shipped.png': PNG }, HOUR_AGO);
+    assert.deepEqual(await copy(), wanted);
+  });
+
+  it('A file of any format is data, also in a hidden folder or a volume, but raises no warning', async () => {
+    const paths = [
+      '/app/.state/notes.yaml',
+      '/app/db/000003.log',
+      '/app/geocaches/a.gpx',
+      '/app/orders.csv',
+      '/app/shop.mv.db',
+      '/app/travel-journal',
+      '/app/uploads/a.mp3',
+      '/app/uploads/my cache.zip',
+      '/app/uploads/sessions/server.log',
+    ];
+    write('upper', { ...named(...paths), 'app/empty.csv': '' });
+    write('volume', named('bolt'));
+    assert.deepEqual(await others(), [...paths, '/data/bolt']);
+    assert.deepEqual(await found(), []);
+  });
+
+  it('Other formats count from the moment of health, or else from two minutes after the start', async () => {
+    for (const seconds of [5, 30, 150])
+      write('upper', named(`app/${seconds}`), new Date(Date.now() - 600_000 + seconds * 1000));
+    assert.deepEqual(await others({ healthyAt: Date.now() - 590_000 }), ['/app/150', '/app/30']);
+    assert.deepEqual(await others({ healthyAt: undefined }), ['/app/150']);
+    assert.deepEqual(await others({ healthyAt: Date.now() - 300_000 }), []);
+  });
+
+  it("The image's files are no data until they differ, but an unpacked file with an old time is", async () => {
+    write('lower', { ...named('app/chowned', 'app/rewritten', 'app/counter'), 'app/a.db': sqlite() }, HOUR_AGO);
+    write('upper', { ...named('app/chowned', 'app/unpacked'), 'app/a.db': sqlite() }, HOUR_AGO);
+    write('upper', { ...named('app/rewritten', 'app/a.db-shm', 'app/a.db-wal'), 'app/counter': 'next' });
+    assert.deepEqual(await others(), ['/app/counter', '/app/unpacked']);
+  });
+
+  it('A cache is known by the whole word, and not by the name of the working directory', async () => {
+    const caches = ['.cache', 'Caches', '__pycache__', 'http-cache', 'imageCache', 'diskcache', 'cachedir', 'cache2'];
+    for (const name of [...caches, 'geocaches', 'cachet']) write('upper', { [`srv/cache-shop/${name}/a.png`]: PNG });
+    write('upper', { 'srv/cache-shop/geocaches.db': sqlite(), 'srv/cache-shop/.eslintcache': sqlite() });
+    assert.deepEqual(
+      (await findData({ ...disk(), workDir: '/srv/cache-shop' })).map((each) => path.basename(each.path)),
+      ['cachet', 'geocaches', 'geocaches.db'],
+    );
+  });
+
+  it('Logs, sessions and pid files are no data', async () => {
+    write('upper', named('app/logs/out', 'app/error.log.1', 'app/nohup.out', 'app/celery.pid', 'app/flask_session/2f'));
+    write('upper', named('app/sessions/a.json', 'var/lib/php/sessions/sess_a', 'app/staticfiles/admin/base.css'));
+    assert.deepEqual(await others(), []);
+  });
+
+  for (const [program, { workDir, written, data = [] }] of Object.entries(RECORDED_WRITES))
+    it(`What ${program} writes in ordinary use is ${data.length > 0 ? '' : 'no '}data`, async () => {
+      write('upper', named(...written, ...data));
+      assert.deepEqual(await others({ workDir }), data);
     });
-    assert.deepEqual(Object.fromEntries(files), wanted);
+
+  it('A copy has the other formats, with what the process wrote to their folders at its start', async () => {
+    const atStart = new Date(Date.now() - 590_000);
+    const wanted = {
+      ...named('root/.node-red/flows.json', 'app/orders.csv', 'app/media/a.mp3'),
+      'app/media/a.png': PNG,
+    };
+    const key = named('root/.node-red/.config.runtime.json');
+    write('upper', { ...wanted, ...named('root/.node-red/node_modules/a/a.js', 'app/app.log') });
+    write('upper', { ...key, ...named('app/settings.ini') }, atStart);
+    assert.deepEqual(await copy(), { ...wanted, ...key });
   });
 
   it('A database that changes during the copy is reported', async () => {

@@ -45,7 +45,7 @@ function describeEffects({ risky, blocking }: SqlOffer, files: readonly string[]
   return joinParagraphs(
     listUnder('These statements drop, rename or overwrite something:', linesOf(risky)),
     listUnder(
-      'These statements build an index, which blocks writes to its table until all files have run. CONCURRENTLY has no effect here, so build the index of a large table with Open psql:',
+      'These statements build an index, which blocks writes to its table until all files have run. CONCURRENTLY is refused here, so build the index of a large table with Open psql:',
       linesOf(blocking),
     ),
   );

@@ -49,6 +49,12 @@ const OTHER_ENCODING = [
   'Open it in that encoding, and save it as UTF-8.',
 ] as const;
 
+/** Without the word, it would lock a table that the app uses. An empty database has no such table. */
+const IN_TRANSACTION = [
+  "CONCURRENTLY can't run in the transaction that all files share",
+  'Run the file with Open psql and then dismiss it, or remove that word if the table may be locked meanwhile.',
+] as const;
+
 /** The files get one transaction together, and arrive as UTF-8. */
 const UNNECESSARY = starting(
   String.raw`(?:BEGIN|START|COMMIT|END|VACUUM)\b`,
@@ -91,8 +97,6 @@ function describeDifference(text: string, adapted: string | undefined): string |
       ? 'These statements were left out, because all files share one session and one transaction'
       : 'These statements were left out, because they concern roles, rights or the server, and the app has only its own role and database';
   if (mayLiftLimit(text)) return `A statement waits at most ${LOCK_SECONDS} seconds for a lock, whatever these set`;
-  if (CONCURRENTLY.test(text))
-    return 'These statements ran without CONCURRENTLY, because all files share one transaction, so writes to their tables had to wait';
   if (SETTING_OF_DATABASE.test(text))
     return "These statements were applied to the app's own database, whichever they name";
   const isSame = adapted === text || (/\sIF\s+NOT\s+EXISTS\s/i.test(text) && !/\sAUTHORIZATION\s/i.test(text));
@@ -213,6 +217,7 @@ export class SchemaAdapter {
     const bare = blankOut(text, '_');
     const problem = UNDOING.test(bare) ? 'it ends the transaction without committing it' : findDamage(bare);
     if (problem !== undefined) throw failureAt(place, problem);
+    if (this.hasTables && CONCURRENTLY.test(text)) throw failureAt(place, ...IN_TRANSACTION);
     // Such a statement is never left out, even if it has run into the one before it for lack of a semicolon.
     if (/\bCREATE\s+(?:UNLOGGED\s+)?TABLE\s/i.test(bare)) {
       this.hasCreated = true;

@@ -184,8 +184,22 @@ describe('The statements of a new SQL file', () => {
     assert.match(adapter.warnings.join(), /Nothing after .*line 2 of 2.sql/);
   });
 
+  for (const statement of [
+    'CREATE INDEX CONCURRENTLY ON a (b);',
+    'create unique index\n  concurrently if not exists once on a (b);',
+    'DROP INDEX CONCURRENTLY once;',
+    'REINDEX TABLE CONCURRENTLY a;',
+  ])
+    it(`are refused if they would block writes without a word: ${statement.slice(0, 19)}`, () => {
+      const file = { file: '2.sql', firstLine: 1, text: `SELECT 1;\n${statement}` };
+      assert.throws(() => new SchemaAdapter('own', true).add(file), /Line 2 of 2.sql failed: CONCURRENTLY.*Open psql/);
+      const empty = new SchemaAdapter('own', false);
+      empty.add(file);
+      assert.ok(empty.statements.some(({ text }) => text === statement.replace(/concurrently /i, '')));
+    });
+
   it('are named if they are changed or left out, without their strings', () => {
-    const text = `BEGIN;\nCREATE INDEX CONCURRENTLY ON a (b);\nCREATE ROLE ann PASSWORD 'secret';\nSET lock_timeout = 0;\nSET lock_timeout = '2s';\nDROP TABLE usrs;\nCOMMIT;`;
+    const text = `BEGIN;\nVACUUM a;\nCREATE ROLE ann PASSWORD 'secret';\nSET lock_timeout = 0;\nSET lock_timeout = '2s';\nDROP TABLE usrs;\nCOMMIT;`;
     const full = new SchemaAdapter('own', true);
     const empty = new SchemaAdapter('own', false);
     for (const adapter of [full, empty]) adapter.add({ file: '2.sql', firstLine: 1, text });

@@ -23,6 +23,8 @@ const Build = v.object({
   releaseCommand: v.optional(v.string()),
   /** A plan has chosen that command, and no file of the project declares it. Releases before version 5 lack it. */
   isReleaseChosen: v.optional(v.boolean()),
+  /** That command has several lines, and ends at the first that fails. In releases before version 11, only the last line decides. */
+  endsAtFailingLine: v.optional(v.boolean()),
   schemaHash: v.optional(v.string()),
   /** The public values of its .env files by path, and a hash of each public value that it has got. Releases before version 7 lack both. */
   publicFiles: v.optional(v.record(v.string(), v.record(v.string(), v.string()))),

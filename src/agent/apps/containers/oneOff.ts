@@ -24,6 +24,7 @@ import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunDa
 import { hideInError, HidingQueue, printerOf } from '../values/hideOutput';
 import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../../system/unexpected';
+import { releaseScriptOf } from './releaseScript';
 import { isStartFailure } from './secondTries';
 import { inFrames, withWholeInput } from './wholeInput';
 
@@ -202,7 +203,7 @@ export async function runReleaseCommand(
   app: AppRecord,
   data: ReleaseData,
   { noteContainer, isStopRequested, keepOutput }: ReleaseWatch,
-  { command, title } = { command: data.build?.releaseCommand, title: 'release command' },
+  { command, title } = { command: releaseScriptOf(data), title: 'release command' },
 ): Promise<void> {
   if (command === undefined) return;
   stream.send({ event: 'step', step: 'releaseCommand', text: `Running the ${title}` });

@@ -138,8 +138,12 @@ async function buildAndCopy(
             publicHashes,
             commit: input.commit,
           };
+    const ofLines = build.releaseCommand?.includes('\n') === true && { endsAtFailingLine: true };
     return {
-      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds, record, formerSecrets } },
+      data: {
+        ...change.data,
+        build: { ...build, ...ofFolder, ...ofLines, isReleaseChosen, stopSeconds, record, formerSecrets },
+      },
       base: base?.tag,
     };
   } finally {

@@ -4,6 +4,8 @@ import { describeSoftware } from '../../src/core/watch/describe';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';
 import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';
+import { PRODUCTION_LINES } from '../../src/core/model/cluster/production';
+import { productionRow } from '../../src/ui/production/productionRow';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import type { Row } from '../../src/ui/rows/row';
 import { PRACTICE_SPEC } from '../samples';
@@ -83,6 +85,19 @@ describe('The tree of a Swarm cluster on this computer', () => {
         .flatMap(({ facts }) => facts.command?.command ?? []),
       Array(3).fill('deis.cluster.updateNodes'),
     );
+  });
+
+  it('names a kernel fix that waits in Ready for production on real servers, also when its lines are finished', () => {
+    const real = { ...cluster, provider: 'servers', production: { dismissed: [...PRODUCTION_LINES] } } as const;
+    const core = { dns: { choiceOf: () => undefined, lastCheck: () => undefined }, keys: { keysOf: () => undefined } };
+    const rowOf = (changes: object) => productionRow({ ...real, ...changes }, core as never) ?? assert.fail();
+    assert.deepEqual([rowOf({}).facts.description, linesOf(rowOf({})).at(-1)], [undefined, 'Reboots: optional']);
+
+    const due = nodes.map((node) => (node.name === 'home-3' ? { ...node, upkeep: { isRebootDue: true } } : node));
+    const row = rowOf({ nodes: due });
+    assert.match(row.facts.description ?? '', /kernel fix waits for a reboot/);
+    assert.equal(linesOf(row).at(-1), 'Reboots: a kernel fix waits on 1 node');
+    assert.match((child(row, 'Reboots').facts.tooltip as MarkdownString).value, /home.?-3.*Update Nodes/s);
   });
 
   it('has no price, and no words of Deis or DigitalOcean', () => {

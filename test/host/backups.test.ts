@@ -37,6 +37,7 @@ const clusterBackups = [
   { id: 'bbbbbbbb', cluster: 'old', takenAt: 2 },
   { id: 'aaaaaaaa', cluster: 'other', takenAt: 1 },
 ];
+const APPS = [{ id: 'blog' }, { id: 'shop', isPaused: true }];
 const FOUND = [
   { name: 'blog', state: 'exists', domains: [], databases: [], notes: ['A note on blog.'] },
   { name: 'shop', state: 'new', domains: [], databases: [], redis: { hasSnapshot: true }, notes: ['A note on shop.'] },
@@ -80,10 +81,11 @@ describe('The commands for backups and sizes', () => {
         const records = [{ name: 'shop.example.com', addresses: ['203.0.113.9'] }];
         return { apps: [{ name: 'shop', outcome: 'restored', status: 200, notes: ['[a](b)\n# c'] }], records };
       },
-      endPause: async () => done.push('endPause'),
+      endPause: async (_id: string, _context: unknown, emptied: string[] = []) => done.push('endPause', ...emptied),
     },
     apps: {
-      appsOf: () => ({ apps: [{ id: 'blog' }, { id: 'shop', isPaused: true }] }),
+      appsOf: () => ({ apps: APPS }),
+      list: async () => APPS,
       folders: {
         readStorage: async () => ({
           locations: [`${PLACE.url}/shared-folders/shop`, `${PLACE.url}2/shared-folders/blog`],
@@ -316,6 +318,17 @@ describe('The commands for backups and sizes', () => {
     await call('endPause', { confirmed: true });
     assert.deepEqual(done, ['endPause']);
     assert.equal(pauseRow(cluster, core as unknown as Operator)?.facts.description, 'shop');
+  });
+
+  it('End Pause asks before the jobs in the Redis of a paused app run again', async () => {
+    const redis = APPS.map(({ id: app }) => ({ app, state: 'attached', isCache: false }));
+    Object.assign(cluster, { redis });
+    stub({ restore: () => Object.assign(cluster, { redis: undefined }) });
+    const answers = [undefined, 'Run the Jobs Again', 'Empty Redis'];
+    const { shown } = stub(answerBoxes(...answers.flatMap((answer) => ['End Pause', answer])));
+    for (let round = 0; round < answers.length; round++) await endPause(services, readCall(target));
+    assert.match(shown[1]?.text ?? '', /jobs in the Redis of shop run again/);
+    assert.deepEqual(done, ['endPause', 'endPause', 'shop']);
   });
 
   it('Resize Nodes offers the possible sizes, and has the new price confirmed', async () => {

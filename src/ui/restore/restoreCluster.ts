@@ -143,14 +143,40 @@ export const restoreCluster = clusterCommand(
   },
 );
 
+const RUN_JOBS = 'Run the Jobs Again';
+const EMPTY_REDIS = 'Empty Redis';
+
+/** Resolves with the apps whose Redis the user wants emptied. Undefined: cancelled. */
+async function askAboutJobs(core: Operator, { id, name, redis = [] }: ClusterSnapshot): Promise<string[] | undefined> {
+  const queues = redis.filter(({ state, isCache }) => state === 'attached' && !isCache);
+  if (queues.length === 0) return [];
+  const apps = await withProgress(`Reading the apps of ${name}`, ({ signal }) => core.apps.list(id, signal));
+  const detail = `Jobs that were waiting at the backup may have run on the old cluster since, so a mail or a payment could be sent twice.\n\n"${EMPTY_REDIS}" deletes all its keys, also sessions and jobs that have never run. The backup keeps its copy.`;
+  const emptied: string[] = [];
+  for (const { app } of queues) {
+    if (!apps.some((each) => each.id === app && each.isPaused === true)) continue;
+    const question = `Should the jobs in the Redis of ${app} run again?`;
+    const answer = await showWarning(question, { modal: true, detail }, RUN_JOBS, EMPTY_REDIS);
+    if (answer === undefined) return undefined;
+    if (answer === EMPTY_REDIS) emptied.push(app);
+  }
+  return emptied;
+}
+
 export const endPause = clusterCommand(
-  { ...CLUSTERS, question: "Which cluster's apps should take over?", confirms: 'Ending the pause' },
+  {
+    ...CLUSTERS,
+    question: "Which cluster's apps should take over?",
+    confirms: 'Ending the pause, after which the jobs in a restored Redis run again,',
+  },
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
-    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded, and jobs that were waiting in Redis at the backup run again. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
+    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
     if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return undefined;
+    const emptied = call.by === 'user' ? await askAboutJobs(core, cluster) : [];
+    if (emptied === undefined) return undefined;
     const erased = await withDataGuard(call, { core, cluster }, `Ending the pause on ${name}`, (context) =>
-      core.clusterRestores.endPause(id, context),
+      core.clusterRestores.endPause(id, context, emptied),
     );
     tell(call, `No app on ${name} is paused any more.`);
     return erased;

@@ -10,6 +10,7 @@ import { databaseRecordName } from '../../../src/agent/cluster/databaseRecord';
 import { claimDomain } from '../../../src/agent/cluster/domainRecord';
 import { createGitRecord } from '../../../src/agent/cluster/gitRecord';
 import { storeMover } from '../../../src/agent/cluster/moverRecord';
+import { updateRedis } from '../../../src/agent/cluster/redisRecord';
 import { readRelease } from '../../../src/agent/cluster/releaseRecord';
 import { readState, type State } from '../../../src/agent/cluster/state';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
@@ -284,6 +285,28 @@ describe('The pause after a restore', () => {
     const [app = assert.fail()] = state.apps;
     assert.deepEqual([countRuns(), state.cron?.[0]?.missed, isReadOnly(app)], [1, undefined, undefined]);
     assert.deepEqual([app.scale, app.restarts['web'], state.alerts?.settings], [{ web: 1, worker: 3 }, 1, alerts]);
+  });
+
+  it('empties a Redis on request before the workers start, and lasts if that fails', async (test) => {
+    const { cluster, claim, edit } = await started(test);
+    await claim();
+    await edit({ pause: PAUSE });
+    const store = { id: 'shop-1', app: 'shop', slot: 0, memoryMb: 32, password: 'a', secret: 'b', isCache: false };
+    const stores = [{ ...store, members: [], generation: 'first' }];
+    await cluster.run(() => updateRedis((record) => ({ ...record, stores })));
+    const [node] = cluster.nodes;
+    const end = () => cluster.run((agent) => endPause(agent, UNREAD_STREAM, { cluster: 'new', emptyRedis: ['shop'] }));
+    const isPaused = async () => (await cluster.run(() => readApp('shop'))).pause !== undefined;
+    const countLoads = () => node.commands.filter((line) => line.endsWith('--pipe')).length;
+
+    node.program = { output: 'Connection refused', code: 1 };
+    await assert.rejects(end(), /Redis of shop was not emptied, so the app stays paused/);
+    assert.equal(await isPaused(), true);
+    node.program = { output: '', code: 0 };
+    await end();
+    assert.deepEqual([await isPaused(), countLoads()], [false, 2]);
+    await end();
+    assert.equal(countLoads(), 2, 'The Redis of an app that is in use was emptied.');
   });
 
   it('does not redirect to the primary domain, which leads to the old cluster', () => {

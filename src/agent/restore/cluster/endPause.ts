@@ -8,6 +8,7 @@ import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readState } from '../../cluster/state';
 import { createRecord } from '../../cluster/recordStore';
 import type { Stream } from '../../stream';
+import { emptyRedis } from './restoreRedis';
 
 function withoutPause(old: AppRecord): AppRecord {
   const { pause, ...rest } = old;
@@ -30,6 +31,9 @@ export async function endPause(agent: Agent, { signal }: Stream, input: Input<'e
         settings: pause.alerts,
         ledger: EMPTY_LEDGER,
       });
-    await withLock(agent, { app, what: 'restore', signal }, () => updateApp(app, withoutPause));
+    await withLock(agent, { app, what: 'restore', signal }, async (_, old) => {
+      if (old.pause !== undefined && input.emptyRedis?.includes(app) === true) await emptyRedis(app, signal);
+      return await updateApp(app, withoutPause);
+    });
   }
 }

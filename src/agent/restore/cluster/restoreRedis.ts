@@ -27,6 +27,23 @@ async function withMoreMemory(store: Store, work: () => Promise<unknown>): Promi
   }
 }
 
+/** The commands of a restore come from a bucket, so they get only the rights of the app. */
+const serverOf = (store: Store, signal: AbortSignal): Server => ({
+  login: { ...loginOf(store), user: 'default', password: store.password },
+  signal,
+});
+
+/** For the end of a pause, so that the jobs of the backup don't run again. */
+export async function emptyRedis(app: string, signal: AbortSignal): Promise<void> {
+  const store = (await readState()).redis?.stores.find((each) => each.app === app);
+  if (store === undefined) return;
+  await sendCommands(serverOf(store, signal), EMPTY).catch((error: unknown) => {
+    signal.throwIfAborted();
+    const cause = `The Redis of ${app} was not emptied, so the app stays paused. ${messageOf(error)}`;
+    throw new AgentError('failed', `${cause} Check its Redis row, then end the pause again.`);
+  });
+}
+
 export async function restoreRedis(
   agent: Agent,
   { signal }: Stream,
@@ -42,8 +59,7 @@ export async function restoreRedis(
     const store = state.redis?.stores.find((each) => each.app === app);
     if (store === undefined)
       throw new AgentError('notFound', `The Redis of ${app} is missing. Run Restore Cluster again.`);
-    // The commands come from a bucket, so they get only the rights of the app.
-    const server: Server = { login: { ...loginOf(store), user: 'default', password: store.password }, signal };
+    const server = serverOf(store, signal);
     try {
       // Only the keys of an earlier attempt of this restore are replaced.
       if (restore.filledRedis === store.id) await sendCommands(server, EMPTY);

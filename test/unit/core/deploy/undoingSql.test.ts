@@ -187,11 +187,11 @@ describe('The statements of a new SQL file', () => {
   for (const statement of [
     'CREATE INDEX CONCURRENTLY ON a (b);',
     'create unique index\n  concurrently if not exists once on a (b);',
-    'DROP INDEX CONCURRENTLY once;',
+    'DROP INDEX CONCURRENTLY IF EXISTS once;',
     'REINDEX TABLE CONCURRENTLY a;',
   ])
     it(`are refused if they would block writes without a word: ${statement.slice(0, 19)}`, () => {
-      const file = { file: '2.sql', firstLine: 1, text: `SELECT 1;\n${statement}` };
+      const file = { file: '2.sql', firstLine: 1, text: `CREATE TABLE a (b int);\n${statement}` };
       assert.throws(() => new SchemaAdapter('own', true).add(file), /Line 2 of 2.sql failed: CONCURRENTLY.*Open psql/);
       const empty = new SchemaAdapter('own', false);
       empty.add(file);

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { TIME_LIMITS } from '../../core/git/alias';
 import { invalidInput } from '../../core/model/errors';
 import type { Repository, UserRepositories } from '../../core/ports/programs';
 import { checkVersion, readPrefix, runGitOrThrow } from './repository';
@@ -17,8 +18,21 @@ export const createRepositories = (findProgram: () => Promise<string>): UserRepo
     } else await runGitOrThrow(['remote', 'add', name, url], run);
     // There is nothing to fetch, and `git fetch --all` would fail.
     await runGitOrThrow(['config', `remote.${name}.skipFetchAll`, 'true'], run);
+    await addTimeLimits(run);
   },
 });
+
+/** OpenSSH's program at the start of a command. Other programs, such as plink, would refuse its options. */
+const OPENSSH = /^(?:(?:\S*[/\\])?ssh(?:\.exe)?|(["'])[^"']*[/\\]ssh(?:\.exe)?\1)(?:\s|$)/i;
+
+/** Without them, a push waits for hours if its node dies. git has no such setting for one remote, so they apply to the repository. */
+async function addTimeLimits(run: GitRun): Promise<void> {
+  const own = (await runGit(['config', 'core.sshCommand'], run)).stdout.trim();
+  // The setting would take the place of the program that GIT_SSH names.
+  const command = own === '' && !('GIT_SSH' in process.env) ? 'ssh' : own;
+  if (OPENSSH.test(command) && !/ServerAliveInterval/i.test(command))
+    await runGitOrThrow(['config', '--replace-all', 'core.sshCommand', `${command} ${TIME_LIMITS}`], run);
+}
 
 async function read(run: GitRun): Promise<Repository> {
   const { folder } = run;

@@ -1,4 +1,5 @@
 /** Advice names the editor's commands. For a reader in a terminal, this adds the terminal's own command, or says that there is none. */
+import { TIME_LIMITS } from '../../core/git/alias';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 
@@ -57,5 +58,5 @@ export class TerminalAdvice {
 export const adviceForPush = (app: string, mayOperate: boolean): TerminalAdvice =>
   new TerminalAdvice(
     app,
-    `"deis" stands for "ssh -p PORT deis-git@HOST", with the host and port of this remote.${mayOperate ? '' : ' It needs a key that may operate apps, which this key may not.'}`,
+    `"deis" stands for "ssh ${TIME_LIMITS} -p PORT deis-git@HOST", with the host and port of this remote.${mayOperate ? '' : ' It needs a key that may operate apps, which this key may not.'}`,
   );

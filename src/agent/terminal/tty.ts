@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { isatty } from 'node:tty';
+import { TIME_LIMITS } from '../../core/git/alias';
 import { SECOND } from '../../core/model/measures';
 import type { TtyInput, TtySize } from '../apps/containers/ttyInput';
 import { AgentError } from '../errors';
@@ -18,7 +19,7 @@ export interface Tty {
 const HINT_MS = 2 * SECOND;
 
 const howToPrompt = (command: string): string =>
-  `For a prompt, replace your alias with the function from Copy Alias in VS Code, or write: ssh -t -p PORT deis-git@HOST ${command} -a APP`;
+  `For a prompt, replace your alias with the function from Copy Alias in VS Code, or write: ssh -t ${TIME_LIMITS} -p PORT deis-git@HOST ${command} -a APP`;
 
 /** The terminal that this command uses. @throws AgentError invalidInput */
 export function chooseTty(request: ParsedRequest, tty: Tty | undefined): Tty | undefined {

@@ -1,17 +1,18 @@
 /** What makes `deis` the start of the terminal's commands. */
 
-/** Programs get this line. `-T` asks for no terminal. Without `--`, ssh would take `deis --help` for a flag of its own. */
-export const writeAlias = (login: string, port: number): string => `alias deis='ssh -T -p ${port} ${login} --'`;
-
 /** With these, ssh gives up within a minute if its node dies. */
-const TIME_LIMITS = '-o ConnectTimeout=40 -o ServerAliveInterval=10';
+export const TIME_LIMITS = '-o ConnectTimeout=40 -o ServerAliveInterval=10';
+
+/** Programs get this line. `-T` asks for no terminal. Without `--`, ssh would take `deis --help` for a flag of its own. */
+export const writeAlias = (login: string, port: number): string =>
+  `alias deis='ssh -T ${TIME_LIMITS} -p ${port} ${login} --'`;
 
 /** A shell would expand an earlier alias in the function's name. ssh itself looks only at the input, and would spoil a redirected output. */
 const forPosix = (target: string): string => `unalias deis 2> /dev/null || true
 deis() {
   local tty=-T
   case "\${1-}" in console | pg:psql) if [ -t 0 ] && [ -t 1 ]; then tty=-t; fi ;; esac
-  ssh "$tty" ${TIME_LIMITS} ${target} "$@"
+  ssh "$tty" ${target} "$@"
 }`;
 
 /**
@@ -20,7 +21,7 @@ deis() {
  * text, which would spoil a dump.
  */
 const forPowerShell = (target: string): string => String.raw`function deis {
-  $advice = 'PowerShell changes binary data. For that, run: cmd /c "ssh -T ${TIME_LIMITS} ${target} COMMAND > FILE", or the same with < FILE'
+  $advice = 'PowerShell changes binary data. For that, run: cmd /c "ssh -T ${target} COMMAND > FILE", or the same with < FILE'
   if ($args[0] -in 'pg:dump', 'pg:restore') { throw $advice }
   if ($args -contains '--raw') { Write-Warning $advice }
   $isPiped = $MyInvocation.ExpectingInput -or $MyInvocation.PipelineLength -gt 1 -or $MyInvocation.Line -match '>[^''"]*$'
@@ -31,8 +32,8 @@ const forPowerShell = (target: string): string => String.raw`function deis {
   $before = $global:OutputEncoding, [Console]::OutputEncoding
   $global:OutputEncoding = [Console]::OutputEncoding = [Text.UTF8Encoding]::new($false)
   try {
-    if ($MyInvocation.ExpectingInput) { $input | ssh $tty ${TIME_LIMITS} ${target} $line }
-    else { ssh $tty ${TIME_LIMITS} ${target} $line }
+    if ($MyInvocation.ExpectingInput) { $input | ssh $tty ${target} $line }
+    else { ssh $tty ${target} $line }
   } finally { $global:OutputEncoding, [Console]::OutputEncoding = $before }
 }`;
 

@@ -45,6 +45,6 @@ it('The function for PowerShell does the same, and keeps quotes', needing('pwsh'
 });
 
 it('Programs get the alias, and Windows gets a function of PowerShell for the same address', () => {
-  assert.equal(ALIAS, "alias deis='ssh -T -p 2222 deis-git@example.com --'");
+  assert.equal(ALIAS, `alias deis='ssh -T ${SSH}'`);
   assert.match(aliasFor('win32', ALIAS), /^function deis \{[^]*\$input \| ssh .* -p 2222 deis-git@example\.com -- /);
 });

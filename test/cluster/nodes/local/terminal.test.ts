@@ -104,7 +104,7 @@ it('Apps are operated from a terminal', { timeout: 1_500_000 }, async (story) =>
         assert.match(refusalOf(await deis('info')), /^Error: This key can only push, and may not operate apps/);
         assert.match(stdoutOf(await deis('help')), /deis ps:scale -a APP web=4/);
         await setRight(true);
-        const [, port = '', host = ''] = /^alias deis='ssh -T -p (\d+) deis-git@(\S+) --'$/.exec(alias) ?? [];
+        const [, port = '', host = ''] = /^alias deis='ssh -T .* -p (\d+) deis-git@(\S+) --'$/.exec(alias) ?? [];
         assert.match(stdoutOf(await aliasAt(host, Number(port))('apps')), /^shop +v1 +web=3/m);
       },
     },

@@ -84,6 +84,25 @@ describe("The user's own tools", () => {
     assert.equal(readFileSync(inSsh('known_hosts'), 'latin1'), 'a\n# \xe4\r\nlast\nb\n');
   });
 
+  it("A remote gets time limits for a node that dies, and the user's own ssh command stays", async () => {
+    const repositories = createRepositories(() => Promise.resolve('git'));
+    const limits = '-o ConnectTimeout=40 -o ServerAliveInterval=10';
+    const windows = '"C:/Program Files/OpenSSH/ssh.exe" -i key';
+    const commands = [
+      ['', `ssh ${limits}`],
+      [windows, `${windows} ${limits}`],
+      ['plink -batch', 'plink -batch'],
+      ['ssh -o ServerAliveInterval=3', 'ssh -o ServerAliveInterval=3'],
+    ] as const;
+    for (const [index, [own, wanted]] of commands.entries()) {
+      const app = path.join(home, `limited${index}`);
+      run('git', 'init', app);
+      if (own !== '') run('git', '-C', app, 'config', 'core.sshCommand', own);
+      for (const name of ['deis', 'deis-api']) await repositories.setRemote(app, name, 'ssh://one/a.git', signal);
+      assert.equal(String(run('git', '-C', app, 'config', 'core.sshCommand')).trim(), wanted);
+    }
+  });
+
   it('A remote is set in the top of a repository, and takes the place of a push address', async () => {
     const repositories = createRepositories(() => Promise.resolve('git'));
     const app = path.join(home, 'app');

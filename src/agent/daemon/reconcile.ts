@@ -9,6 +9,7 @@ import {
 } from '../apps/containers/services';
 import type { Agent } from '../apps/agent';
 import { Blockades } from '../apps/changes/blockades';
+import { keepInterruption } from '../apps/changes/keepFailure';
 import { discardOldImages } from '../apps/deploys/jointDeploy';
 import { watchLostTasks } from '../apps/containers/lostTasks';
 import { withRestart } from '../apps/releases/releases';
@@ -98,10 +99,13 @@ export class Reconciler {
     const silent = view.known.members.filter(({ state, address }) => state === 'ready' && !peers.answers(address));
     const overdue = this.#stalled.longerThan(STALLED_MS, unclaimed);
     for (const id of this.#abandoned.longerThan(SETTLE_MS, unclaimed)) {
-      const { name = '', change } = apps.find((app) => app.change?.id === id) ?? {};
+      const locked = apps.find((app) => app.change?.id === id);
+      if (locked === undefined) continue;
+      const { name, change } = locked;
       if (silent.some(({ address }) => address === change?.node) && !overdue.includes(id)) continue;
       log(`The node that was changing ${name} is gone. Returning to the last release.`);
       await updateApp(name, (app) => (app.change?.id === id ? { ...app, change: undefined } : app));
+      keepInterruption(this.#agent, locked);
     }
   }
 

@@ -81,6 +81,8 @@ describe("The leader's loop for apps", () => {
     await cluster.pass(25);
     assert.equal(versions(), '1,1,1');
     assert.equal((await cluster.run(() => readApp('shop'))).change, undefined);
+    const kept = cluster.nodes.flatMap(({ keptLines }) => keptLines).join('\n');
+    assert.match(kept, /^shop deploy v2: \[deis\] The deploy was interrupted.* returns to v1\.$/);
   });
 
   it('waits a minute before it undoes the deploy of a silent agent whose node Swarm still reaches', async (test) => {

@@ -63,6 +63,8 @@ export const AppRecord = v.looseObject({
   checkConnects: v.optional(v.boolean()),
   /** It also waits until the process has taken that connection. */
   checkWaits: v.optional(v.boolean()),
+  /** It also asks the agent whether the process must wait because of its home page. */
+  checkAsks: v.optional(v.boolean()),
   /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */
   database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The same for the databases `APP.NAME`. */
@@ -127,6 +129,8 @@ export const AppRecord = v.looseObject({
       folder: v.optional(FolderRecord),
       /** The user wants that release command killed. */
       isStopRequested: v.optional(v.boolean()),
+      /** Its new processes get visitors although their home page fails. */
+      skipsHomePage: v.optional(v.boolean()),
     }),
   ),
 });

@@ -7,6 +7,7 @@ import { LogQuery, sendOwnLogs } from '../apps/logs/ownLogs';
 import { sendOwnData } from '../checks/copyData';
 import { ReleaseQuery, selectProcesses } from '../checks/processes';
 import { findOwnData } from '../checks/writtenData';
+import { hasOwnRefusal, RefusalQuery } from '../database/apps/refusals';
 import { readServedRevision } from '../git/keys';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
@@ -142,6 +143,7 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
   else if (pathname === '/traffic')
     reply.write(JSON.stringify(await readOwnTraffic(agent, v.parse(TrafficQuery, query))));
   else if (pathname === '/failures') reply.write(JSON.stringify(listFailures(agent, v.parse(AppName, query))));
+  else if (pathname === '/refusals') reply.write(JSON.stringify(await hasOwnRefusal(v.parse(RefusalQuery, query))));
   else if (pathname === '/goodAnswers')
     reply.write(JSON.stringify(await agent.router.readGoodAnswers(v.parse(v.array(RequestKey), query))));
   else if (pathname === '/data')

@@ -41,6 +41,7 @@ import { SessionGuard } from '../nodes/sessionGuard';
 import { mirrorConfigs } from '../nodes/stateCopy';
 import { publishVersion } from '../cluster/versions';
 import { HealthWatch } from '../health/healthWatch';
+import { serveHolds } from '../health/homePage';
 import { Incidents } from '../cluster/incidents';
 import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
@@ -127,6 +128,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
   repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
+  await serveHolds(agent).catch((error: unknown) => log(`home pages: ${messageOf(error)}`));
   const health = new HealthWatch(containers, incidents);
   repeat('health checks', 2 * SECOND, () => containers.readFailures());
   // Without quorum, Swarm would start no successor.

@@ -2,10 +2,12 @@
  * The health check of a web process. Docker runs it, and Swarm lets a process replace its predecessor once it has passed. Swarm would
  * also kill all processes at once when their database is down, so Docker never calls one unhealthy: `HealthWatch` decides.
  */
+import { INTERNAL_ROUTER } from '../../protocol/router';
 import { LIMITS } from '../../protocol/rules';
 import type { Build } from '../cluster/releaseRecord';
 import { BUSYBOX, NANOSECONDS as SECONDS, inspectContainer, KILLED } from '../docker/containers';
 import type { Image } from '../docker/images';
+import { HOLD_PATH } from '../router/holdRules';
 
 export type Check = NonNullable<Build['check']>;
 
@@ -16,6 +18,7 @@ export const REFUSES_IPV4 = 112;
 const NEVER = 1e9;
 const PATH_TIMEOUT_SECONDS = 4;
 const CLOSE_SECONDS = 15;
+const AGENT_SECONDS = 10;
 
 /** Matches a line of /proc/net/tcp or tcp6 for a socket that listens on `port`, unless only on the loopback. */
 export function listeningPattern(port: number): string {
@@ -81,24 +84,47 @@ ${LISTENS}`;
 export type Probe = 'none' | 'connects' | 'waits';
 
 /** The program is looked up first, because BusyBox's shell prefers its own wget to the image's. */
-const RUN_CHECK = `program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }
+const FIND_CHECK = `program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }`;
+const RUN_CHECK = `${FIND_CHECK}
 shift; exec "$program" "$@"`;
 
-function testCommand(port: number, check: Check | undefined, probe: Probe): string[] {
+/** It exists unless the agent's last word was to wait. So an agent that is down or hangs holds nothing up, and is never asked again. */
+const PASSED = '/dev/shm/.deis-passed';
+
+/** Once all else has passed, it asks whether the process must wait because of its home page. See `homePage.ts`. */
+const askAgent = (host: string, check: Check | undefined): string => `if [ ! -e ${PASSED} ]; then
+${check === undefined ? '' : `${FIND_CHECK}\nshift; "$program" "$@" || exit\n`}${BUSYBOX} touch ${PASSED} 2> /dev/null
+hold=$(${BUSYBOX} wget -qO- -Y off -T ${AGENT_SECONDS} "http://${INTERNAL_ROUTER.forApps}${HOLD_PATH}$(${BUSYBOX} hostname)/${host}" 2> /dev/null)
+[ -n "$hold" ] || exit 0
+${BUSYBOX} rm -f ${PASSED}; echo "$hold"; exit 1
+fi`;
+
+function testCommand(port: number, check: Check | undefined, probe: Probe, homePageHost?: string): string[] {
   const pattern = listeningPattern(port);
   if (check === undefined && probe === 'none')
     return [BUSYBOX, 'grep', '-Eqs', pattern, '/proc/net/tcp', '/proc/net/tcp6'];
   const connect = check === undefined && probe === 'waits' ? serves : accepts;
-  const script = [LISTENS, ...(probe === 'none' ? [] : [connect(port)]), ...(check === undefined ? [] : [RUN_CHECK])];
+  const script = [
+    LISTENS,
+    ...(probe === 'none' ? [] : [connect(port)]),
+    ...(homePageHost === undefined ? [] : [askAgent(homePageHost, check)]),
+    ...(check === undefined ? [] : [RUN_CHECK]),
+  ];
   return [BUSYBOX, 'sh', '-c', script.join('\n'), pattern, ...(check?.command ?? [])];
 }
 
 /**
- * Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. An older `probe` gives the
- * check of older agents, to the letter: Swarm replaces the processes whose check changes.
+ * Without `check`, a process that has started gets no request: its errors are no reason to stop it. An older `probe` without
+ * `homePageHost` gives the check of older agents, to the letter: Swarm replaces the processes whose check changes.
  */
-export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number, probe: Probe) {
-  const Test = ['CMD', ...testCommand(port, check, probe)];
+export function webHealthcheck(
+  port: number,
+  check: Check | undefined,
+  startSeconds: number,
+  probe: Probe,
+  homePageHost?: string,
+) {
+  const Test = ['CMD', ...testCommand(port, check, probe, homePageHost)];
   if (check === undefined)
     return {
       Test,

@@ -11,7 +11,7 @@ import type { ModesRecord } from '../cluster/modesRecord';
 import { readReported } from '../cluster/peers';
 import { readState, type State } from '../cluster/state';
 import { requireAgents } from '../cluster/versions';
-import { AgentError } from '../errors';
+import { AgentError, hasCode, messageOf } from '../errors';
 import { ownAddresses } from '../git/addresses';
 import { describeJobs } from '../jobs/definitions/describeJobs';
 import { OWNER_PATH } from '../router/gateRules';
@@ -21,6 +21,7 @@ import type { Stream } from '../stream';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
+import { waitForResumed, warnOfPaused } from './resumedWorkers';
 
 /** None of these looks like another. */
 const CHARACTERS = 'abcdefghjkmnpqrstuvwxyz23456789';
@@ -135,6 +136,19 @@ export async function setModes(agent: Agent, stream: Stream, { app, ...changes }
   warnings.push(...(await waitForWorkers(agent, stream, paused)));
   if (changes.areJobsOff === false && pausesWork(changed[0]?.modes))
     warnings.push(`${app} is closed for maintenance, so its jobs and workers stay paused until that ends.`);
+  const resumed = changed.filter(
+    ({ name }) => changes.isClosed === false || (name === app && changes.areJobsOff === false),
+  );
+  for (const { name } of resumed) {
+    const warning = await waitForResumed(agent, stream, name).catch((error: unknown) => {
+      // A new password is shown only once.
+      if (generated === undefined || !hasCode(error, 'unhealthy')) throw error;
+      return messageOf(error);
+    });
+    if (warning !== undefined) warnings.push(warning);
+  }
+  const apps = state.apps.map((each) => changed.find(({ name }) => name === each.name) ?? each);
+  if (resumed.length > 0) warnings.push(...warnOfPaused({ apps }, [app]));
   if (generated !== undefined) warnings.push(...warnOfAddresses(state, site));
   return {
     apps: changed.map(({ name }) => name),

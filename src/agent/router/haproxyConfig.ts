@@ -22,6 +22,7 @@ import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 import { CHOOSE_GATE, gateBackend, gateFiles, gateRules, noteOwner } from './gateRules';
 import { PATH_MAP, pathMap, pathRules, STRIP_MAP, stripMap } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
+import { CHOOSE_HOLDS, HOLDS_BACKEND } from './holdRules';
 import { PROCESS_MAP, processMap } from './processMap';
 import {
   CERTIFICATE_MAP,
@@ -104,6 +105,8 @@ backend unknown
   ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if { var(sess.inside) -m found }
   ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
   ${reply(404, 'No app has this address.')}
+
+${HOLDS_BACKEND}
 
 ${COUNTING_TABLE}
 
@@ -230,7 +233,7 @@ function haproxyConfig(
     gateRules(routes),
     COUNTING_RULES,
     shareRules('var(txn.app)'),
-    chooseProcess(routes, CHOOSE_GATE),
+    chooseProcess(routes, `${CHOOSE_HOLDS}\n${CHOOSE_GATE}`),
     '',
     gateBackend(routes),
     '',

@@ -39,7 +39,7 @@ async function withShop(t: TestContext, behaviour: Behaviour, counts: Record<str
   await cluster.start();
   await cluster.release('shop', { commands: { web: null, worker: 'work' } });
   await cluster.run(() => updateApp('shop', (app) => ({ ...app, scale: { web: 0, worker: 0 } })));
-  await cluster.run(() => updateApp('shop', (app) => ({ ...app, database: { url: 'postgres://a:b@c:1/d' } })));
+  await cluster.run(() => updateApp('shop', (app) => ({ ...app, database: { url: 'postgres://app_shop:b@c:1/d' } })));
   const warnings: string[] = [];
   const stream = {
     ...UNREAD_STREAM,
@@ -85,7 +85,7 @@ describe('An app whose pools leave no room for new processes', () => {
       assert.doesNotMatch(shop.warnings(), /pauses/);
     });
 
-  it('is changed if its processes print nothing, because the database counts them', async (t) => {
+  it('is changed if its processes print nothing, because the database has logged its refusal', async (t) => {
     const shop = await withShop(t, { ...SPRING, refusal: '' });
     assert.deepEqual(await shop.set(), { version: 2 });
   });
@@ -126,7 +126,9 @@ describe('An app whose pools leave no room for new processes', () => {
     const shop = await withShop(t, SMALL);
     await shop.leak('web', 0);
     await shop.leak('web', 1);
-    shop.swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 ? '' : undefined });
+    // The new processes are refused until an old one makes room, and then fail without a cause.
+    const hasRoom = () => shop.warnings().includes('one at a time');
+    shop.swarm.behaviourOf = (version) => ({ ...GREEDY, error: version === 2 && hasRoom() ? '' : undefined });
     await assert.rejects(shop.set(), /But only 2 of 3 web processes run/);
   });
 
@@ -229,6 +231,15 @@ describe('An app whose processes take every connection that becomes free', () =>
       await assert.rejects(shop[change](), /exited with code 1\. v1 remains the current release\.$/);
       await shop.cluster.pass(20);
       assert.deepEqual([shop.swarm.fewestServing, shop.swarm.versions], [2, '1,1']);
+    });
+
+  for (const error of ['laterError', 'error'])
+    it(`loses no process if the new ones print an unknown ${error}, and the spare login was not refused`, async (t) => {
+      const shop = await withLeaks(t, { web: 3 });
+      shop.swarm.behaviourOf = () => ({ ...SMALL, [error]: 'PAY_URL must be set' });
+      await assert.rejects(shop.set(), /exited with code 1\. v1 remains the current release\.$/);
+      await shop.cluster.pass(20);
+      assert.deepEqual([shop.swarm.fewestServing, shop.swarm.versions], [3, '1,1,1']);
     });
 
   it('keeps its web processes if only the new worker fails', async (t) => {

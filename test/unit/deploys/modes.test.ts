@@ -189,6 +189,35 @@ describe('Maintenance', () => {
     assert.deepEqual(await works(), [true, true]);
   });
 
+  it('ends with an error if the worker that was released meanwhile crashes, and the site is open', async (t) => {
+    const { cluster, computer, deis, modesOf, set } = await start(t);
+    await deis('maintenance:on -a shop');
+    await cluster.onAgent((agent) => new Reconciler(agent).run());
+    await computer.setConfig('shop-api', { QUEUE: 'wrong' });
+    const crash = { State: 'failed', ContainerStatus: { ContainerID: '', ExitCode: 3 } };
+    cluster.nodes.swarm.onTask = (task) => (task.Status = crash);
+
+    const { code, stderr } = await deis('maintenance:off -a shop');
+
+    assert.match(stderr, /The pause has ended, but the workers of shop-api don't run.* exited with code 3/);
+    assert.deepEqual([code, ...SITE.map((app) => modesOf(app)?.maintenance)], [1, undefined, undefined]);
+    await deis('jobs:off -a shop-api');
+    await assert.rejects(set({ jobs: true }, 'shop-api'), /exited with code 3/);
+  });
+
+  it('is not the only pause: a deploy, a push and jobs:on name the apps that keep theirs', async (t) => {
+    const { cluster, computer, deis } = await start(t);
+    const PAUSED = /workers of shop-api stay paused.* deis jobs:on -a shop-api/;
+    await deis('jobs:off -a shop-api');
+    assert.match((await deis('jobs:on -a shop')).stderr, PAUSED);
+    computer.write({ 'client/code': '2' });
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'output'), PAUSED);
+    await cluster.nodes.pass(5);
+    computer.write({ 'client/code': '3' });
+    assert.match(textOf(await computer.push('shop'), 'output'), PAUSED);
+    assert.doesNotMatch((await deis('jobs:on -a shop-api')).stderr, /paused/);
+  });
+
   it('that begins while new processes start is not undone by that change', async (t) => {
     const { cluster, computer, modesOf } = await start(t);
     const maintenance = { since: 1, key: 'A'.repeat(32) };

@@ -1,9 +1,11 @@
 /** The processes of a failed change may hold the database connections that those of the current release need to return. */
+import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../../core/deploy/diagnosis/lastLines';
 import { lacksConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import type { Incident } from '../../../protocol';
 import type { AppRecord } from '../../cluster/appRecord';
 import { readReported } from '../../cluster/peers';
+import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
 import { Durations } from '../../system/timing';
 import type { Agent } from '../agent';
 import type { ServiceTarget } from '../containers/serviceSpec';
@@ -48,9 +50,13 @@ export class Blockades {
     const due = this.#lasting.longerThan(RECOUNT_MS, suspects);
     if (due.length > 0) this.#lasting = new Durations();
     for (const name of due) {
-      const { app = '', id } = crashes.get(name) ?? {};
-      if (hasTakenAll(agent, app)) return name;
-      if (lacksConnection((await readLastLines(agent, { app, id }, CAUSE_LINES)).map(({ text }) => text))) return name;
+      const { app, service } = types.find(({ target }) => target.name === name) ?? {};
+      if (app === undefined || service === undefined) continue;
+      const output = await readLastLines(agent, { app: app.name, id: crashes.get(name)?.id }, CAUSE_LINES);
+      const lines = output.map(({ text }) => text);
+      if (lacksConnection(lines)) return name;
+      const ms = Math.max(0, Date.now() - service.writtenAt);
+      if (diagnose(lines) === undefined && (await hasDatabaseRefused(agent, rolesOf(app), ms))) return name;
     }
     return undefined;
   }

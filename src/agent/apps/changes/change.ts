@@ -21,6 +21,7 @@ import { tidy, undo } from './undo';
 import { checkOf, startSecondsOf } from '../containers/serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
+import { HomePageWatch } from './homePageWatch';
 import type { ChangeKind } from '../releases/changeKind';
 import { adviseOnInit, isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../../system/unexpected';
@@ -177,7 +178,8 @@ async function carryOut(
 ): Promise<AppRecord> {
   const { app: name, what } = request;
   const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
-  const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
+  const isJudged = what === 'deploy' || what === 'config';
+  const app = withCurrentCheck(agent, old, { ...wanted.app, releases }, isJudged);
   const { tables } = wanted;
   const isRelease = app.releases[0]?.id === id;
   const data = isRelease ? withRevisedStop(wanted.data) : wanted.data;
@@ -216,7 +218,9 @@ async function carryOut(
   try {
     const settle = () => settleModes(old, { before, data, what });
     const current = { ...app, modes: await patiently(settle, stream.signal) };
-    const rollOut = { old, app: current, data, startSeconds, checkLock };
+    const homePage =
+      isJudged && app.checkAsks === true ? new HomePageWatch(agent, stream, { old, app, edit }) : undefined;
+    const rollOut = { old, app: current, data, startSeconds, checkLock, homePage };
     running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.

@@ -1,21 +1,23 @@
 /**
  * New processes start while the old ones still run. If those leave too few database connections, a process that needs the database to
- * start would never replace them.
+ * start would never replace them. An app at its limit is no evidence of that, and neither is an unknown error: only a refusal is.
  */
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import { lacksConnection, lacksOwnConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isAboutData } from '../../../core/model/apps/checks';
 import type { AppRecord } from '../../cluster/appRecord';
+import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
-import { every } from '../../system/timing';
+import { now } from '../../system/timing';
 import type { Agent } from '../agent';
 import { serviceTargets } from '../containers/services';
 import type { ChangeKind } from '../releases/changeKind';
 import { withRestart } from '../releases/releases';
+import { spareRoleOf } from '../values/spareLogin';
 import { OneByOne } from './oneByOne';
 import { rollOut, rollOutInTurn, type RollOut } from './rollOut';
-import { findShortage, hasTakenAll, RECOUNT_MS, waitForStopped } from './shortage';
+import { findShortage, hasTakenAll, waitForStopped } from './shortage';
 import { returnWorkers, rollOutWithSpareLogin } from './withSpareLogin';
 
 const isUnhealthy = (error: unknown): error is AgentError => error instanceof AgentError && error.code === 'unhealthy';
@@ -23,17 +25,12 @@ const namesNoCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): 
 const hasOtherCause = (error: AgentError): boolean => !lacksConnection(error.lines ?? []) && !namesNoCause(error);
 const countOf = ({ scale }: AppRecord, type: string): number => scale[type] ?? 0;
 
-/** A process that exits frees its connections before the primary has counted them, so PostgreSQL's refusal in its output counts too. */
-async function hasFailedAtLimit(agent: Agent, stream: Stream, old: AppRecord, error: AgentError): Promise<boolean> {
-  const { lines = [] } = error;
-  if (lacksOwnConnection(lines)) return true;
-  // If other apps have the connections, they may take those of a stopped process too. So the app must have another one that serves.
-  const mayLoseOne = countOf(old, 'web') > 1 || findShortage(agent, old.name) !== undefined;
-  if (mayLoseOne && (lacksConnection(lines) || hasTakenAll(agent, ''))) return true;
-  for await (const waited of every(250, stream.signal))
-    if (hasTakenAll(agent, old.name) || !namesNoCause(error) || waited > RECOUNT_MS / 2) break;
-  return hasTakenAll(agent, old.name);
-}
+/** If other apps have the connections, they may take those of a stopped process too. So the app must have another one that serves. */
+const mayHelp = (agent: Agent, old: AppRecord, { lines = [] }: AgentError): boolean =>
+  lacksOwnConnection(lines) ||
+  !lacksConnection(lines) ||
+  countOf(old, 'web') > 1 ||
+  findShortage(agent, old.name) !== undefined;
 
 /** The types that run, and that the change leaves alone or replaces. */
 function sortTypes({ old, app }: RollOut) {
@@ -63,7 +60,7 @@ async function replaceOneByOne(agent: Agent, stream: Stream, wanted: RollOut): P
   }
 }
 
-/** Like `rollOutInTurn`. If a new process fails while the app is at its limit of connections, the old processes make room. */
+/** Like `rollOutInTurn`. If a new process fails and the database has refused a connection, the old processes make room. */
 export async function rollOutWithConnections(
   agent: Agent,
   stream: Stream,
@@ -81,20 +78,26 @@ export async function rollOutWithConnections(
   // These two are the cures for a leak, which may be in a process of any type.
   const added = what === 'restart' || opensSite ? kept : [];
   const hadTakenAll = hasTakenAll(agent, old.name);
+  const startedAt = now();
+  const wasRefused = async (error: AgentError, roles: readonly string[]): Promise<boolean> =>
+    lacksConnection(error.lines ?? []) || (await hasDatabaseRefused(agent, roles, now() - startedAt));
+  const giveUp = (error: AgentError): AgentError =>
+    what === 'restart' && hadTakenAll && !hasOtherCause(error)
+      ? error.withMessage(
+          `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
+        )
+      : error;
   let failure: AgentError;
   try {
     return await rollOutInTurn(agent, stream, wanted);
   } catch (error) {
     const mayMakeRoom = old.database?.url !== undefined && (isAnyReplaced || added.length > 0);
     if (!mayMakeRoom || !isUnhealthy(error)) throw error;
-    if (!hadTakenAll && !(await hasFailedAtLimit(agent, stream, old, error))) throw error;
+    if (!mayHelp(agent, old, error) || !(await wasRefused(error, rolesOf(old)))) throw giveUp(error);
     failure = error;
   }
+  await wanted.homePage?.end();
   const again = { ...wanted, app: withRestart(app, added) };
-  const giveUp = (error: AgentError): AgentError =>
-    error.withMessage(
-      `${error.message} ${old.name} has no database connections to spare. If that is the cause, scale all its process types to 0 and back.`,
-    );
   // The spare login would also replace the types that must stay.
   if (hadTakenAll && added.length === kept.length) {
     onMakeRoom();
@@ -104,21 +107,20 @@ export async function rollOutWithConnections(
     } catch (error) {
       if (!isUnhealthy(error)) throw error;
       // A process that has failed although it could connect is no reason to stop one that serves.
-      if (hasOtherCause(error)) {
+      if (hasOtherCause(error) || !(await wasRefused(error, rolesOf(old).map(spareRoleOf)))) {
         // A restart has no other release to return to.
         if (what !== 'restart') await returnWorkers(agent, stream, wanted);
-        throw error;
+        throw giveUp(error);
       }
-      if (what === 'restart' && !lacksConnection(error.lines ?? [])) throw giveUp(error);
       stream.send({
         event: 'warning',
         text: 'A new process has failed with the spare connections too. So old processes stop until there is room, and the site may pause.',
       });
+      return await replaceOneByOne(agent, stream, again);
     }
   }
-  // A restart has no other release to return to, so another cause would keep the only process of a type down.
-  if (what === 'restart' && hasOtherCause(failure) && serviceTargets(old).some(({ count }) => count === 1))
-    throw giveUp(failure);
+  // The database may have refused only old processes. And a restart has no other release to return to.
+  if (hasOtherCause(failure) && (hadTakenAll || what === 'restart')) throw failure;
   onMakeRoom();
   return await replaceOneByOne(agent, stream, again);
 }

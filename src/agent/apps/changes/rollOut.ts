@@ -18,6 +18,7 @@ import { withRestart } from '../releases/releases';
 import { checkOf, portOf, type ServiceTarget } from '../containers/serviceSpec';
 import { applyServices, listTasks, serviceTargets, stopOneProcess, type Task } from '../containers/services';
 import { describeGuess, warnOfLeftOutWorker } from './guessedWorker';
+import type { HomePageWatch } from './homePageWatch';
 import type { OneByOne } from './oneByOne';
 import { isStartFailure, SecondTries } from '../containers/secondTries';
 
@@ -42,7 +43,10 @@ export const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined
   view.known.members.find(({ id }) => id === nodeId)?.address;
 
 /** Returns a function that finds a task that ended through the release's fault. Call it with each list. It finds each task once. */
-function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly Task[]) => Promise<Task | undefined> {
+export function watchFailures(
+  agent: Agent,
+  earlier: readonly Task[],
+): (tasks: readonly Task[]) => Promise<Task | undefined> {
   const madeAfter = new Map<string, number>();
   const seen = new Set(earlier.filter(hasEnded).map(({ id }) => id));
   let listedAt = now();
@@ -100,7 +104,7 @@ export function countReady(targets: readonly ServiceTarget[], tasks: readonly Ta
   return { ready: Math.min(ready.length, total), total, isDone };
 }
 
-function explainEnd({ type = '', state, error, exitCode }: Task): string {
+export function explainEnd({ type = '', state, error, exitCode }: Task): string {
   if (isMissingFolder(error))
     return `A new ${type} process could not start, because its shared folder is not mounted. The Shared folder row has the cause.`;
   if (isStartFailure(error)) return `Docker could not start a new ${type} process: "${error}".`;
@@ -119,6 +123,8 @@ export interface RollOut {
   readonly checkLock: () => Promise<unknown>;
   /** Present if the old processes must end first. All services exist then. */
   readonly pace?: OneByOne;
+  /** Present if the nodes hold back a new web process whose home page fails. */
+  readonly homePage?: HomePageWatch | undefined;
 }
 
 /**
@@ -128,7 +134,7 @@ export interface RollOut {
  * @throws AgentError unhealthy
  */
 export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, restartsLeft = 2): Promise<AppRecord> {
-  const { old, running = old, app, data, startSeconds, checkLock, pace } = wanted;
+  const { old, running = old, app, data, startSeconds, checkLock, pace, homePage } = wanted;
   const { signal } = stream;
   const before = serviceTargets(running);
   // A type that only shrinks is not waited for: it may be the one that keeps failing.
@@ -136,7 +142,11 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     ({ name, generation, count }) =>
       !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
   );
-  const apply = () => patiently(() => checkLock().then(() => applyServices(app, data)), signal);
+  const { web = 0, ...workers } = app.scale;
+  // No visitor notices a broken worker, so those of a release that may yet be refused must not take jobs.
+  let areWorkersHeld = homePage?.hasEnded === false && targets.some(({ type }) => type !== 'web');
+  const apply = (scale = areWorkersHeld ? { web } : app.scale) =>
+    patiently(() => checkLock().then(() => applyServices({ ...app, scale }, data)), signal);
   const unhealthy = async (reason: string, task?: Task, checkOutput: LogLine[] = []): Promise<AgentError> => {
     const lines =
       task === undefined || task.containerId === ''
@@ -157,17 +167,19 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   const isFirstRelease = old.releases.every(({ tag }) => tag === undefined);
   const secondTries = new SecondTries(isFirstRelease);
   if (pace === undefined) await apply();
-  const starting = new Durations();
+  let starting = new Durations();
   let shown = -1;
   let changedAt = now();
   let busyAt = now();
   while (targets.length > 0) {
     const askedAt = now();
-    const tasks = await patiently(() => tasksOf(app), signal).catch(async (error: unknown) => {
-      // A leader that takes the lock away also removes the new services.
-      if (isMissing(error)) await patiently(checkLock, signal);
-      throw error;
-    });
+    const tasks = await patiently(() => tasksOf(areWorkersHeld ? { ...app, scale: { web } } : app), signal).catch(
+      async (error: unknown) => {
+        // A leader that takes the lock away also removes the new services.
+        if (isMissing(error)) await patiently(checkLock, signal);
+        throw error;
+      },
+    );
     // The wait for a leader does not count against the release.
     if (now() - askedAt > ELECTION_MS) changedAt += now() - askedAt;
     const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));
@@ -193,10 +205,25 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     if (lost.length > 0 && restartsLeft > 0)
       return await rollOut(agent, stream, { ...wanted, app: withRestart(app, lost) }, restartsLeft - 1);
 
-    const ids = fresh.filter((task) => pace?.isWaiting !== true && isStarting(agent, task)).map(({ id }) => id);
-    const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
-    const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
-    if (slow !== undefined && data.build !== undefined) {
+    const waiting = fresh.filter((task) => task.type === 'web' && pace?.isWaiting !== true && isStarting(agent, task));
+    if ((await homePage?.review(waiting)) === true) starting = new Durations();
+    if (areWorkersHeld && (homePage?.hasEnded === true || fresh.some(({ state }) => state === 'running'))) {
+      areWorkersHeld = false;
+      await apply(workers);
+    }
+    const [slowId] = starting.longerThan(
+      startSeconds * SECOND,
+      waiting.map(({ id }) => id),
+    );
+    const slow = waiting.find(({ id }) => id === slowId);
+    const hold = slow && (await homePage?.judge(slow));
+    if (hold?.status !== undefined)
+      throw await unhealthy(
+        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS.`,
+        slow,
+      );
+    if (hold !== undefined) starting = new Durations();
+    else if (slow !== undefined && data.build !== undefined) {
       const query = { app: app.name, id: slow.containerId, only: 'check' } as const;
       const output = checkOf(app, data) === undefined ? [] : await readLastLines(agent, query, LAST_LINES);
       if (output.length > 0)

@@ -19,7 +19,7 @@ export interface ServiceTarget {
   readonly generation: string;
   readonly choices: Pick<
     AppRecord,
-    'settings' | 'checkHost' | 'checkConnects' | 'checkWaits' | 'database' | 'furtherDatabases' | 'redis'
+    'settings' | 'checkHost' | 'checkConnects' | 'checkWaits' | 'checkAsks' | 'database' | 'furtherDatabases' | 'redis'
   >;
   readonly folder?: MountedFolder | undefined;
   /** Longer than usual in a crash loop. */
@@ -56,13 +56,13 @@ export function environment(config: ReleaseData['config'], build: Build): string
   );
 }
 
+export const hostOfChecks = ({ checkHost }: ServiceTarget['choices']): string => checkHost ?? 'localhost';
+
 /** The check that web processes must pass, besides listening. */
 export function checkOf(app: ServiceTarget['choices'], { config, build }: ReleaseData): Check | undefined {
   const { healthCheck } = settingsOf(app);
   if (build === undefined || healthCheck === 'off') return undefined;
-  return healthCheck === 'image'
-    ? build.check
-    : pathCheck(portOf(config, build), healthCheck, app.checkHost ?? 'localhost');
+  return healthCheck === 'image' ? build.check : pathCheck(portOf(config, build), healthCheck, hostOfChecks(app));
 }
 
 /** How long a new web process may take to listen and to pass `check`. */
@@ -80,13 +80,19 @@ const webSettings = (
   port: number,
   check: Check | undefined,
   config: ReleaseData['config'],
-  probe: Probe,
+  choices: ServiceTarget['choices'],
   graceSeconds: number,
 ) => ({
   // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
   StopSignal: 'SIGCONT',
   StopGracePeriod: (DRAIN_SECONDS + graceSeconds) * SECONDS,
-  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), probe),
+  Healthcheck: webHealthcheck(
+    port,
+    check,
+    startSecondsOf(config, check),
+    probeOf(choices),
+    choices.checkAsks === true ? hostOfChecks(choices) : undefined,
+  ),
 });
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
@@ -164,13 +170,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         // The image's STOPSIGNAL is meant for its server. Apache's, for one, is a signal that other programs ignore.
         ...(!isWeb && isListed && isRevised && { StopSignal: 'SIGTERM' }),
         ...(isWeb
-          ? webSettings(
-              port,
-              check,
-              config,
-              probeOf(choices),
-              isRevised ? holdSeconds + stopSeconds : STOP_SECONDS.usual,
-            )
+          ? webSettings(port, check, config, choices, isRevised ? holdSeconds + stopSeconds : STOP_SECONDS.usual)
           : workerSettings(stopSeconds)),
       },
     },

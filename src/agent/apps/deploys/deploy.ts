@@ -2,15 +2,19 @@
 import type { ArchiveInput } from '../../../protocol';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
+import { AgentError } from '../../errors';
 import { announceJob, jobsOf, warnOfLostJobs } from '../../jobs/definitions/describeJobs';
+import { warnOfPaused } from '../../modes/resumedWorkers';
 import type { Stream } from '../../stream';
 import type { Agent } from '../agent';
 import { buildRelease } from './buildRelease';
 import { changeApp, type Change } from '../changes/change';
 import { warnOfUploads, warnOfVolumes } from '../containers/folderMount';
-import { readPlannedApp } from '../releases/keptPlans';
+import { otherAppsOf, readPlannedApp } from '../releases/keptPlans';
+import { runningCommit } from '../releases/pushedCommits';
 import { warnOfTypes, withRelease } from '../releases/releases';
 import { describeCommit } from '../../../core/model/deploys/commit';
+import { joinNames } from '../../../core/model/format';
 import type { AppChanges } from '../../../core/ports/apps';
 import { asIfChanged } from '../changes/appChanges';
 import { withValues } from '../values/databaseValues';
@@ -57,6 +61,30 @@ export function announceJobs(stream: Stream, app: AppRecord): void {
   for (const job of jobsOf(app)) stream.send({ event: 'output', text: announceJob(job, Date.now()) });
 }
 
+/** Call it once for each deploy, with the records of the apps that it has released. */
+export function announcePauses({ view }: Agent, stream: Stream, released: readonly AppRecord[]): void {
+  const others = view.known.state.apps.filter(({ name }) => released.every((app) => app.name !== name));
+  for (const text of warnOfPaused(
+    { apps: [...released, ...others] },
+    released.map(({ name }) => name),
+  ))
+    stream.send({ event: 'warning', text });
+}
+
+/** Each app of a site has a push of its own, so a release that does not start may leave the site with two versions of its code. */
+function withReleasedApps({ view }: Agent, { app, commit }: ArchiveInput, error: unknown): unknown {
+  if (!(error instanceof AgentError) || error.code !== 'unhealthy' || commit === undefined) return error;
+  const { state } = view.known;
+  const others = otherAppsOf(state, app);
+  const ahead = state.apps.filter((each) => others.includes(each.name) && runningCommit(each)?.id === commit.id);
+  if (ahead.length === 0) return error;
+  const names = joinNames(
+    ahead.map(({ name }) => name),
+    Infinity,
+  );
+  return error.withMessage(`${error.message} This commit is already released for ${names}.`);
+}
+
 export async function deployPush(
   agent: Agent,
   stream: Stream,
@@ -77,7 +105,11 @@ export async function deployPush(
     const values = changes && withValues(change.data, changes.values)?.summary;
     app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: input.commit?.id });
     return { app, data, tables: input.tables };
+  }).catch((error: unknown) => {
+    throw withReleasedApps(agent, input, error);
   });
-  if (app !== undefined) announceJobs(stream, app);
+  if (app === undefined) return released;
+  announceJobs(stream, app);
+  announcePauses(agent, stream, [app]);
   return released;
 }

@@ -13,7 +13,7 @@ import { checkNewValues } from '../appStreams';
 import { buildRelease, overtaken } from './buildRelease';
 import { applyChange, beginChange, withLock, type Change, type Wanted } from '../changes/change';
 import { withValues } from '../values/databaseValues';
-import { announceJobs, withDeploy } from './deploy';
+import { announceJobs, announcePauses, withDeploy } from './deploy';
 import { readPlannedApp } from '../releases/keptPlans';
 import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
@@ -103,7 +103,7 @@ export async function releasePrepared(
   try {
     return await withLocks(agent, stream.signal, apps, async (locked) => {
       for (const { turn, change } of locked) await checkTurn(stream, turn, change);
-      const versions = [];
+      const released = [];
       for (const { turn, change } of locked) {
         stream.send({ event: 'app', app: turn.app });
         stream.signal.throwIfAborted();
@@ -117,9 +117,10 @@ export async function releasePrepared(
           },
         );
         announceJobs(stream, app);
-        versions.push(app.releases[0]?.version ?? 0);
+        released.push(app);
       }
-      return { versions };
+      announcePauses(agent, stream, released);
+      return { versions: released.map(({ releases }) => releases[0]?.version ?? 0) };
     });
   } catch (error) {
     // The client repeats the request after an election.

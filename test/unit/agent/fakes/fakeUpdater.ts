@@ -1,7 +1,9 @@
 /** Swarm's rolling updates, with processes that take time to start and to stop, and hold database connections meanwhile. */
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { SPARE_CONNECTIONS, SPARE_PREFIX } from '../../../../src/agent/apps/values/spareLogin';
 import { LABEL } from '../../../../src/agent/docker/containers';
+import { transport } from '../../../../src/agent/system/http';
 import { repeat } from '../../../../src/agent/system/timing';
 import type { FakeCluster } from './fakeCluster';
 import type { Task } from './fakeDocker';
@@ -26,7 +28,7 @@ export interface Behaviour {
   readonly refusal?: string;
 }
 
-interface Process extends Task {
+export interface Process extends Task {
   startsAt: number;
   /** The predecessor whose end it waits for. */
   after?: Process | undefined;
@@ -54,7 +56,12 @@ interface Update {
 }
 type Service = FakeCluster['swarm']['services']['rows'][number];
 
-const labelOf = ({ Spec }: Task, label: string): string => Spec.ContainerSpec.Labels[label] ?? '';
+const PRIMARY = { timeline: 1, standbys: [], awaited: 0, connections: 100, sizes: {}, isReadOnly: false };
+
+export const replyOf = (text: string, statusCode = 200, headers = {}) =>
+  Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers }) as never;
+
+export const labelOf = ({ Spec }: Task, label: string): string => Spec.ContainerSpec.Labels[label] ?? '';
 const isAlive = ({ Status }: Task): boolean => ['starting', 'running'].includes(Status.State);
 const isWanted = ({ DesiredState }: Task): boolean => DesiredState === 'running';
 const hasSpareLogin = ({ Spec }: Task): boolean => JSON.stringify(Spec).includes(`//${SPARE_PREFIX}`);
@@ -66,6 +73,10 @@ export class FakeUpdater {
   behaviourOf: (version: number, type: string) => Behaviour = () => ({ needs: 1, pool: 10 });
   /** By how many milliseconds a process starts later than usual. */
   delayOf: (version: number, type: string) => number = () => 0;
+  /** Whether the health check of a web process that listens has passed. */
+  passes: (process: Process) => boolean = () => true;
+  /** What PostgreSQL's log has. */
+  readonly refusals: { readonly role: string; readonly at: number }[] = [];
   /** The fewest web processes that have served at any moment. */
   fewestServing = Infinity;
   readonly #incidents: object[] = [];
@@ -86,6 +97,16 @@ export class FakeUpdater {
     Object.defineProperty(nodes[0], 'report', { get: () => this.#report() });
     // psql prints how many connections of a login are free.
     Object.defineProperty(nodes[0], 'program', { get: () => ({ output: `${SHARE - this.held}`, code: 0 }) });
+    const { send } = transport;
+    // The fake cluster puts the real function back.
+    transport.send = async (target, path, options) => {
+      if (!path.startsWith('/refusals')) return await send(target, path, options);
+      const query = new URL(path, 'http://node').searchParams.get('query') ?? '';
+      const { roles, seconds } = JSON.parse(query) as { roles: string[]; seconds: number };
+      return replyOf(
+        `${this.refusals.some(({ role, at }) => roles.includes(role) && Date.now() - at <= seconds * 1000)}`,
+      );
+    };
     for (const node of nodes)
       node.progress = () => ({ tags: [], routed: { hosts: [], ids: this.serving('web').map(({ ID }) => ID) } });
     cluster.on(nodes[2], () => repeat('swarm', 1_000, async () => this.#step()));
@@ -128,18 +149,28 @@ export class FakeUpdater {
     return own.reduce((sum, { held }) => sum + held, 0);
   }
 
-  #report() {
-    const containers = this.processes.filter(isAlive).map((each) => ({
+  /** The port on its node. */
+  portOf(process: Process): number {
+    return 30_000 + this.processes.indexOf(process);
+  }
+
+  get containers() {
+    return this.processes.filter(isAlive).map((each) => ({
       id: each.ID,
       app: 'shop',
       type: labelOf(each, LABEL.type),
       number: each.Slot,
       version: Number(labelOf(each, LABEL.version)),
       state: isWanted(each) ? (each.Status.State === 'running' ? 'up' : 'starting') : 'stopping',
+      ...(this.serving('web').includes(each) && { port: this.portOf(each) }),
     }));
+  }
+
+  #report() {
     const appTroubles =
       this.held < 0.9 * SHARE ? [] : [{ app: 'shop', kind: 'connections', count: this.held, most: SHARE }];
-    return { containers, incidents: this.#incidents.slice(-10), database: { appTroubles } };
+    const database = { appTroubles, primary: PRIMARY };
+    return { containers: this.containers, incidents: this.#incidents.slice(-10), database, agentVersion: 11 };
   }
 
   #add({ ID: ServiceID, Spec }: Service, Slot: number, startsAt: number, after?: Process): Process {
@@ -237,9 +268,12 @@ export class FakeUpdater {
     } = (process.behaviour ??= this.behaviourOf(version, type));
     const free = hasSpareLogin(process) ? SPARE_CONNECTIONS - this.#heldWith(true) : SHARE - this.held;
     const error = rest.error ?? (process.held + free < needs ? refusal : laterError);
+    if (rest.error === undefined && process.held + free < pool)
+      this.refusals.push({ role: `${hasSpareLogin(process) ? SPARE_PREFIX : 'app_'}shop`, at: Date.now() });
     if (error === undefined) {
       process.held = Math.min(pool, process.held + free);
-      if (isWanted(process) && Date.now() - process.startsAt >= START_MS) Status.State = 'running';
+      const listens = isWanted(process) && Status.State === 'starting' && Date.now() - process.startsAt >= START_MS;
+      if (listens && (type !== 'web' || this.passes(process))) Status.State = 'running';
       return;
     }
     const service = services.find(({ ID }) => ID === process.ServiceID);

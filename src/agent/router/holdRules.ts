@@ -1,0 +1,15 @@
+/** A container can reach nothing on its node but the router, so the router passes the question of a health check on to the agent. */
+import { RUN_FOLDER } from '../system/files';
+
+export const HOLD_PATH = '/deis-hold/';
+export const HOLD_SOCKET = `${RUN_FOLDER}/holds.sock`;
+
+/** For the frontend, before it chooses an app's backend. */
+export const CHOOSE_HOLDS = `  use_backend holds if inside !{ var(txn.app) -m found } { path_beg ${HOLD_PATH} }`;
+
+/** It tries only once, so that no process waits for an agent that is down. */
+export const HOLDS_BACKEND = `backend holds
+  retries 0
+  option http-server-close
+  timeout queue 5s
+  server agent ${HOLD_SOCKET} maxconn 50`;

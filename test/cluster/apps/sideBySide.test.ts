@@ -8,6 +8,7 @@ import { testConnections } from './steps/connections';
 import { testFailures } from './steps/failures';
 import { testGitPush } from './steps/gitPush';
 import { testCrashLoop, testHanging, testShutdown } from './steps/health';
+import { testHomePage } from './steps/homePage';
 import { testIsolation } from './steps/isolation';
 import { testKeptLog } from './steps/keptLog';
 import { testLaterDeploys, testSkippedCommand } from './steps/laterDeploys';
@@ -31,6 +32,7 @@ it('Apps side by side', { concurrency: 5, timeout: 1_200_000 }, async (story) =>
       'A process that hangs is replaced. If all fail, the app is shown as failing, and only one restarts',
     ),
     gitPush: step(testGitPush, 'A git push'),
+    homePage: step(testHomePage, 'A release that breaks the home page gets no visitor'),
     unreachable: step(
       testUnreachable,
       "A release that the routers can't reach fails whatever its check is, and says where it listens",

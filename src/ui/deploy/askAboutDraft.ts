@@ -11,9 +11,10 @@ import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
 import { fitIntoDialog } from './askAboutEdits';
-import { askToApply, listChanges } from './askAboutFile';
+import { askToApply } from './askAboutFile';
 import { askForApp } from './askForSource';
 import { describePlan } from './describePlan';
+import { listChanges } from './listChanges';
 
 const EDIT = 'Edit as File';
 const RENAME = 'Change Name…';
@@ -75,7 +76,11 @@ export async function askAboutDraft(
           prefersOwn: true,
           show: (open) => open(lines),
         });
-  const document = describePlan(proposed, changes, cluster?.name);
+  const document = describePlan(
+    proposed,
+    changes.map(({ text }) => text),
+    cluster?.name,
+  );
   const answer = await services.documents.showWhile<Awaited<ReturnType<typeof ask>>>(
     `Plan for ${app}`,
     document,

@@ -18,6 +18,7 @@ import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { APPLY, askAboutChanges, WITHOUT } from './askAboutEdits';
+import { listChanges } from './listChanges';
 
 const KEEP = 'Deploy, but Keep What the App Has';
 
@@ -99,17 +100,6 @@ function describeOffer(button: string, choice: OwnChoice, { changes }: FilePropo
   ]
     .filter(Boolean)
     .join(' ');
-}
-
-/** A dialog shows only the first lines, so what becomes public and what runs comes before the values. */
-export function listChanges({ changes }: FileProposal, commands: readonly string[] = []): string[] {
-  const isMinor = ({ kind, isRefused, difference }: (typeof changes)[number]): boolean =>
-    isRefused !== true &&
-    difference?.verdict !== 'conflict' &&
-    ['value', 'secret', 'buildValue', 'count', 'stop', 'health', 'sticky', 'internalName'].includes(kind);
-  const list = (areMinor: boolean): string[] =>
-    changes.filter((each) => isMinor(each) === areMinor).map(({ app, text }) => `${app}: ${text}.`);
-  return [...list(false), ...commands, ...list(true)];
 }
 
 interface Dialog<Other> {

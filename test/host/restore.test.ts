@@ -119,6 +119,15 @@ describe('Restore Database', () => {
     assert.deepEqual(done.slice(1), [['deleteKeptData', [LOADED]]]);
   });
 
+  it('offers Decide Later in its first question, which keeps what was loaded', async () => {
+    stub(choosing('From a Backup', 'shop'));
+    const { shown } = stub(answerBoxes('Decide Later'));
+    await run();
+    assert.ok(shown[0]?.buttons.includes('Decide Later'));
+    assert.match(shown[1]?.text ?? '', /is kept for 24 hours/);
+    assert.deepEqual(done.slice(1), []);
+  });
+
   it('lists what is missing as plain text, and asks again after a release', async () => {
     state.review = { ...REVIEW, missing: ['The index x failed.\r![a](https://example.com/a.png)\n# b'] };
     state.switches = [false];

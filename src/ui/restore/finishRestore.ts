@@ -11,6 +11,7 @@ import { deleteKept } from './keptData';
 
 export const UNDO_OR_FINISH = 'Undo or Finish a Restore…';
 const DETAILS = 'Show Details';
+const LATER = 'Decide Later';
 /** After this time, the app may have written much that the user has not seen. */
 const FRESH_MS = 15 * 60_000;
 
@@ -40,7 +41,7 @@ async function askBesideDetails(question: Question): Promise<Answer> {
   const isLoaded = candidate.kind === 'loaded';
   const items: { label: string; description: string; answer: Answer }[] = [
     ...(isLoaded
-      ? [{ label: '$(clock) Decide Later', description: `within ${UNDO_HOURS} hours`, answer: 'later' as const }]
+      ? [{ label: `$(clock) ${LATER}`, description: `within ${UNDO_HOURS} hours`, answer: 'later' as const }]
       : []),
     {
       label: '$(close) Cancel',
@@ -63,7 +64,9 @@ async function ask(question: Question, preface: readonly string[]): Promise<Answ
   const kept = `The app has to reconnect. Its current data is kept for ${UNDO_HOURS} hours, so you can undo this.`;
   const detail = [...preface, ...summarize(review), kept].join('\n\n');
   const message = `Replace the data of ${targetOf(found)} with ${candidate.title}?`;
-  const chosen = await showWarning(message, { modal: true, detail }, buttonOf(review), DETAILS);
+  const later = candidate.kind === 'loaded' ? [LATER] : [];
+  const chosen = await showWarning(message, { modal: true, detail }, buttonOf(review), DETAILS, ...later);
+  if (chosen === LATER) return 'later';
   if (chosen === DETAILS) return await askBesideDetails(question);
   return chosen === undefined ? 'cancel' : 'restore';
 }

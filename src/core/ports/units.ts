@@ -33,6 +33,8 @@ export interface Look<Seen> {
 export interface UnitView {
   readonly spec: ClusterSpec;
   readonly journal?: Readonly<Partial<Journal>>;
+  /** As the cluster has it, where the owner may have changed it. */
+  readonly domain?: string;
   /** The setup or destroy that is running. */
   readonly activity?: 'creating' | 'destroying';
   readonly nodes: readonly NodeSnapshot[];

@@ -32,6 +32,11 @@ describe('a step-by-step setup on the practice cloud', SUITE_LIMIT, () => {
       const typed = await node.exec(['bash', '-c', nextStepOf(cluster)?.command ?? ''], { timeoutMs: Infinity });
       assert.equal(typed.exitCode, 0, typed.stderr);
     }
+    const own = 'deisctl config platform set domain=example.com';
+    await node.exec(['bash', '-c', own], { timeoutMs: Infinity });
+    while (operator.snapshots()[0]?.domain !== 'example.com') await operator.refresh(id);
+    assert.equal(operator.snapshots()[0]?.guideSteps?.find((step) => step.id === 'configure')?.command, own);
+
     await operator.clusters.resume(id, context());
     await operator.admin.finishSteps(id, context());
 

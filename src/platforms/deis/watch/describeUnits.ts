@@ -68,7 +68,7 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
   }
   // What is missing or still starting belongs to a step that the user has yet to finish.
   const failed = wanted.filter((row) => healthOf(row) === 'failed');
-  const domain = defaultDomain(view.journal ?? {}) ?? 'DOMAIN';
+  const domain = view.domain ?? defaultDomain(view.journal ?? {}) ?? 'DOMAIN';
   return {
     ...common,
     guideSteps: seen === undefined ? [] : describeGuideSteps(view.spec, domain, seen),

@@ -1,5 +1,5 @@
 /** What a push says when the app's output shows why it does not work. */
-import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
+import { describeDiagnosis, diagnose, withDiagnosis, withQuote } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { describeFirstPage, isGoodAnswer, warnOfSilence } from '../../core/deploy/release/deployNotes';
 import { hasLocalHttps, localHost } from '../../core/model/cluster/names';
@@ -18,8 +18,11 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
   if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
   const { code, message, lines = [] } = error;
   const isNewWithoutPort = error.hasNoPort && !('web' in app.scale);
-  const found = error.diagnosis ?? diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
-  return new AgentError(code, withDiagnosis(message, lines, found), lines);
+  const isReleaseCommand = code === 'releaseCommandFailed';
+  const found =
+    error.diagnosis ?? diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort }, isReleaseCommand });
+  const report = isReleaseCommand ? withQuote(message, lines, found) : message;
+  return new AgentError(code, withDiagnosis(report, lines, found), lines);
 }
 
 function noteFirstPage({ cluster, git }: State, { name, settings }: AppRecord, visit: Visit): string[] {

@@ -54,6 +54,18 @@ for (const [way, release] of Object.entries(WAYS))
       assert.match(kept, SECRETS);
     });
 
+    it('if it also gives advice, which does not ask for the release command that has just failed', async (t) => {
+      const { said } = await failInReleaseCommand(t, [
+        '  Applying shop.0001_initial... OK',
+        '  Applying shop.0002_phone...Traceback (most recent call last):',
+        '  File "/app/manage.py", line 22, in <module>',
+        `django.db.utils.ProgrammingError: relation "shop_ordr" does not exist in ${VALUES.MOTTO}`,
+      ]);
+      assert.match(said, /The output reports .*shop_ordr.* The last migration that it began is shop\.0002_phone\./);
+      assert.match(said, /Check the table's name/);
+      assert.doesNotMatch(said, /release: python|well kept/);
+    });
+
     it('if the new processes crash', async (t) => {
       const { cluster, computer } = await shop(t);
       printInLogs(cluster, CRASH);

@@ -72,8 +72,9 @@ export function hideInError(
   { facts, hide }: Printer,
 ): AgentError {
   const hidden = hideInLines(lines, hide);
-  const found = hideInDiagnosis(diagnose(lines, { app: facts }), hide);
-  const isShown = isDeepStrictEqual(found, diagnose(hidden, { app: facts }));
+  const source = { app: facts, isReleaseCommand: code === 'releaseCommandFailed' };
+  const found = hideInDiagnosis(diagnose(lines, source), hide);
+  const isShown = isDeepStrictEqual(found, diagnose(hidden, source));
   return new AgentError(code, message, hidden, hasNoPort, isShown ? undefined : found);
 }
 

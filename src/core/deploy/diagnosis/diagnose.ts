@@ -1,11 +1,12 @@
 /** Says why a build, a release command, a start or a running app fails. A wrong cause costs more than none, so each rule knows a tool's message. */
+import { hideInCause } from '../../hiding/hideInCause';
 import { splitLines } from '../../parse/lines';
 import { CODE_RULES } from './codeRules';
 import { findCrash } from './crashes';
 import { INSTALL_RULES } from './installRules';
 import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
-import type { Diagnosis, Rule, Source } from './rule';
+import { quote, type Diagnosis, type Output, type Rule, type Source } from './rule';
 import { mayBeWorker, refusedHost, SETUP_RULES, unknownService } from './setupRules';
 import { SERVICE_RULES } from './serviceRules';
 import { lacksGitHistory } from './gitHistory';
@@ -49,7 +50,7 @@ const unwrap = (text: string): string =>
 
 const NO_KNOWN_ERROR = 'The output shows no known error.';
 
-export function diagnose(printed: readonly string[], source: Source = {}): Diagnosis | undefined {
+function readOutput(printed: readonly string[], source: Source): Output {
   const lines = splitLines(unwrap(printed.join('\n')))
     .map((line) => line.slice(0, MAX_LINE_LENGTH).replace(PREFIX, ''))
     .filter((line) => line !== '');
@@ -58,11 +59,34 @@ export function diagnose(printed: readonly string[], source: Source = {}): Diagn
   const end = lines.slice(crash?.start ?? -END_LINES).join('\n');
   // A process has survived what it printed before its last crash. In a build, the crash may be that of the tool around the compiler.
   const text = source.step === undefined && crash !== undefined ? end : whole;
+  return { ...source, whole, text, end, crash };
+}
+
+export function diagnose(printed: readonly string[], source: Source = {}): Diagnosis | undefined {
+  const output = readOutput(printed, source);
   for (const rule of source.app?.isAnswering ? [asEarlierError(refusedHost)] : RULES) {
-    const found = rule({ ...source, whole, text, end, crash });
+    const found = rule(output);
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+/** How Django, Prisma, Rails and Alembic announce a migration. */
+const MIGRATION =
+  /(?:Applying (?:migration `)?(?=\S{0,100}\d)|^== (?=\d+ \w+: migrating)|Running upgrade \w{0,64} -> )(\w+(?:\.\w+)?)/gm;
+
+/**
+ * Advice quotes no output, so the report of a failed release command gets the error beside it. The app's values must be hidden in
+ * `printed` already.
+ */
+export function withQuote(report: string, printed: readonly string[], found: Diagnosis | undefined): string {
+  if (found?.advice === undefined) return report;
+  const output = readOutput(printed, {});
+  const last = output.end.split('\n').at(-1) ?? '';
+  const cause = lastError(output)?.cause ?? `Its last line is ${quote(last)}.`;
+  const migration = [...output.whole.matchAll(MIGRATION)].at(-1)?.[1];
+  const place = migration === undefined ? '' : ` The last migration that it began is ${migration}.`;
+  return `${report} ${hideInCause(cause, (text) => text)}${place}`;
 }
 
 export const describeDiagnosis = (found: Diagnosis | undefined): string =>

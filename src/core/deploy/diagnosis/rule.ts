@@ -51,6 +51,8 @@ export interface Source {
   readonly step?: BuildStep;
   /** Absent for a build, and where nothing is known of the app. */
   readonly app?: AppFacts;
+  /** The output is that of a release command that has failed, which the app's facts may not have yet. */
+  readonly isReleaseCommand?: boolean;
   /** The output is that of one request. The process has gone on, so its last line need not be the error. */
   readonly isRequest?: boolean;
 }

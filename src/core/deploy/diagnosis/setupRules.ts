@@ -56,11 +56,14 @@ function nameUnknownHost(text: string): string {
   return host === undefined ? '' : ` It connects to the host ${host}, which does not exist in the cluster.`;
 }
 
+/** It is true whether or not the app has variables with references. */
+const FIXED_ADDRESS = 'The code that connects has a fixed address, or reads a variable that does not lead there.';
+
 const addDatabase = (cause: string, { name, hasDatabase }: AppFacts, detail = ''): Diagnosis =>
   hasDatabase
     ? advise(
         `${name} has a database, but does not use it.${detail}`,
-        `Give the variables that it reads references such as \${{database.host}}, or make it read ${DATABASE_VARIABLE} if its driver takes a postgresql:// URL. Then deploy again.`,
+        `${FIXED_ADDRESS} Make it read ${DATABASE_VARIABLE} if its driver takes a postgresql:// URL, or else variables with references such as \${{database.host}}. Then deploy again.`,
       )
     : advise(cause + detail, 'Run Add Database, then deploy again.', { kind: 'addDatabase' });
 
@@ -83,7 +86,7 @@ const noRedis: Rule = ({ text, step, app }) => {
   if (app.hasRedis)
     return advise(
       `${app.name} has a Redis, but does not use it.`,
-      `Give the variables that it reads references such as \${{redis.host}}, \${{redis.port}} and \${{redis.password}}, or make it read ${REDIS_VARIABLE}. Then deploy again.`,
+      `${FIXED_ADDRESS} Make it read ${REDIS_VARIABLE}, or variables with the references \${{redis.host}}, \${{redis.port}} and \${{redis.password}}. Then deploy again.`,
     );
   const cause = `${app.name} needs a Redis, but has none in the cluster.`;
   return advise(cause, 'Run Add Redis, then deploy again.', { kind: 'addRedis' });
@@ -124,7 +127,11 @@ const MIGRATIONS = [
 const CREATE_TABLES =
   'In deis.jsonc, name the SQL or the command that creates it in "init", which runs only while the database is empty. A command that is safe to repeat at every deploy can go into "release". If the folder lacks that file, run Write deis.jsonc first. You can also create the table with Open psql or Run Command in App.';
 
-const noTable = rule([NO_TABLE], (_, { text, app }) => {
+const MIGRATES = /migrat|db:prepare|\bupgrade\b/i;
+const CHECK_MIGRATIONS =
+  "No migration has created it by then. Check the table's name, and that the migration which creates it is in the image and runs before anything that uses it. Then deploy again.";
+
+const noTable = rule([NO_TABLE], (_, { text, app, isReleaseCommand = false }) => {
   if (app === undefined) return undefined;
   const cause = `A table that ${app.name} needs does not exist.`;
   if (interactivePushOf(app.releaseCommand ?? '') !== undefined)
@@ -133,12 +140,19 @@ const noTable = rule([NO_TABLE], (_, { text, app }) => {
       'Its schema is pushed by itself only to an empty database. Deploy the folder from the window, and apply the schema from the new image when the deploy offers it.',
       { kind: 'pushSchema' },
     );
+  const release = app.commands.get('release');
+  if (release === undefined ? isReleaseCommand : MIGRATES.test(release)) return advise(cause, CHECK_MIGRATIONS);
   const addCommand = (command: string, where = 'the Procfile or in App Settings'): Diagnosis =>
-    advise(
-      cause,
-      `Create the tables in the app's release command, with a line such as "release: ${command}" in ${where}. Then deploy again.`,
-      app.commands.has('release') ? undefined : { kind: 'addReleaseCommand', command },
-    );
+    release === undefined
+      ? advise(
+          cause,
+          `Create the tables in the app's release command, with a line such as "release: ${command}" in ${where}. Then deploy again.`,
+          { kind: 'addReleaseCommand', command },
+        )
+      : advise(
+          cause,
+          `Create the tables at the start of its release command, as with "${command}". Then deploy again.`,
+        );
   const migrate = MIGRATIONS.find(([message]) => message.test(text))?.[1];
   if (migrate === undefined) return advise(cause, CREATE_TABLES);
   if (!migrate.includes('prisma') || app.hasMigrationFiles) return addCommand(migrate);

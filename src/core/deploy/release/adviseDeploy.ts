@@ -6,13 +6,13 @@ import { internalHost } from '../../model/cluster/names';
 import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import { parseLog } from '../../parse/appLog';
 import { parseProcfile } from '../../parse/procfile';
-import type { DeploySource, Released, Visit } from '../../ports/apps';
+import type { AppChanges, DeploySource, Released, Visit } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
 import type { FolderReader } from '../../ports/programs';
 import { hideInCause } from '../../hiding/hideInCause';
 import { hideGivenValues } from '../../hiding/hideValues';
 import { isGoodAnswer } from './deployNotes';
-import { describeDiagnosis, diagnose } from '../diagnosis/diagnose';
+import { describeDiagnosis, diagnose, withQuote } from '../diagnosis/diagnose';
 import { CAUSE_LINES } from '../diagnosis/lastLines';
 import type { Advice, AppFacts, Diagnosis } from '../diagnosis/rule';
 import { withoutWildcards } from '../../model/apps/wildcards';
@@ -23,6 +23,8 @@ export interface FailedDeploy {
   readonly app: string;
   readonly source: DeploySource;
   readonly folders: FolderReader;
+  /** What the deploy would have given the app. A deploy that fails stores none of it. */
+  readonly changes?: AppChanges | undefined;
 }
 
 const MAX_SETTINGS_FILES = 20;
@@ -43,18 +45,21 @@ async function readFileFacts({ run, source, folders }: FailedDeploy): Promise<Pa
 }
 
 async function readAppFacts(deploy: FailedDeploy, hasNoPort: boolean): Promise<AppFacts> {
-  const { run, readCluster, app, source, folders } = deploy;
+  const { run, readCluster, app, source, folders, changes } = deploy;
   const { configNames, domains, settings } = await run.platform.apps.readDetails(run, app);
   const cluster = readCluster();
   const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
-  const commands = parseProcfile([...(settings?.commands ?? []), procfile].join('\n'));
+  const commands = parseProcfile([...(changes?.settings.commands ?? settings?.commands ?? []), procfile].join('\n'));
   const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';
   // An app that has served requests has a fault, and only a type that never ran gets its number from a deploy.
   const isNewWithoutPort =
     hasNoPort && !(await run.platform.apps.list(run)).some(({ id, structure }) => id === app && 'web' in structure);
   return {
     name: app,
-    configNames,
+    configNames: [
+      ...configNames.filter((name) => changes?.values[name] === undefined),
+      ...Object.entries(changes?.values ?? {}).flatMap(([name, value]) => (value === null ? [] : name)),
+    ],
     hosts:
       settings?.isPrivate === true
         ? [internalHost(app)]
@@ -71,17 +76,17 @@ async function readAppFacts(deploy: FailedDeploy, hasNoPort: boolean): Promise<A
 async function diagnoseApp(
   deploy: FailedDeploy,
   read: () => Promise<readonly string[]>,
-  { isAnswering = false, hasNoPort = false },
+  { isAnswering = false, hasNoPort = false, isReleaseCommand = false },
 ): Promise<Diagnosis | undefined> {
   // The advice names commands that only such a platform has.
   if (deploy.run.platform.databases === undefined) return undefined;
   try {
     const [lines, facts] = await Promise.all([read(), readAppFacts(deploy, hasNoPort)]);
     const app = { ...facts, isAnswering };
-    const found = diagnose(lines, { app });
+    const found = diagnose(lines, { app, isReleaseCommand });
     // Listing a large folder takes time, and its files only make advice more exact.
     if (found?.advice === undefined) return found;
-    return diagnose(lines, { app: { ...app, ...(await readFileFacts(deploy).catch(() => ({}))) } });
+    return diagnose(lines, { app: { ...app, ...(await readFileFacts(deploy).catch(() => ({}))) }, isReleaseCommand });
   } catch {
     return undefined;
   }
@@ -103,9 +108,13 @@ export async function adviseOnError(deploy: FailedDeploy, error: DeployFailure):
     return DeployFailure.from(error, error.message, { dockerfile });
   }
   if (error.step !== 'releaseCommand' && error.step !== 'start') return error;
-  const found = error.diagnosis ?? (await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), error));
+  const lines = lastLinesOf(error);
+  const isReleaseCommand = error.step === 'releaseCommand';
+  const found =
+    error.diagnosis ??
+    (await diagnoseApp(deploy, () => Promise.resolve(lines), { hasNoPort: error.hasNoPort, isReleaseCommand }));
   if (found === undefined) return error;
-  const report = messageOf(error.cause);
+  const report = isReleaseCommand ? withQuote(messageOf(error.cause), lines, found) : messageOf(error.cause);
   const message = found.advice === undefined ? `${report} ${describeDiagnosis(found)}` : `${found.advice} ${report}`;
   return DeployFailure.from(error, message, { ...adviceOf(found), nextStep: found.nextStep });
 }

@@ -120,6 +120,19 @@ describe('The advice after a failed deploy', () => {
     assert.equal(adviceFor('KeyError: key not found: "S3_BUCKET"', { configNames: ['S3_BUCKET'] }), undefined);
   });
 
+  it('asks for no release command and no references that the app may have', () => {
+    const noTable = 'django.db.utils.ProgrammingError: relation "shop_order" does not exist';
+    const withRelease = (command: string) => adviceFor(noTable, { commands: new Map([['release', command]]) }) ?? '';
+    assert.match(withRelease('python manage.py migrate'), /No migration has created it/);
+    assert.match(withRelease('./seed'), /at the start of its release command, as with "python manage\.py migrate"/);
+    assert.match(diagnose([noTable], { app: SHOP, isReleaseCommand: true })?.advice ?? '', /No migration/);
+    for (const port of [5432, 6379])
+      assert.match(
+        adviceFor(`connect ECONNREFUSED 127.0.0.1:${port}`, { hasDatabase: true, hasRedis: true }) ?? '',
+        /The code that connects has a fixed address/,
+      );
+  });
+
   it('names the values that are missing', () => {
     for (const [name, [output, ...names]] of Object.entries(MISSING))
       assert.deepEqual(

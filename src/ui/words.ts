@@ -212,8 +212,12 @@ export function lastSeen(thing: { readonly seenAt?: number }, now = Date.now()):
   if (thing.seenAt === undefined || now - thing.seenAt < FRESH_MS) {
     return undefined;
   }
-  return `${formatAge(now - thing.seenAt)} ago`;
+  return ago(thing.seenAt, now);
 }
+
+/** `just now`, `3 min ago`. Without seconds, which would redraw a row at every check and make VS Code forget the rows below it. */
+export const ago = (time: number, now = Date.now()): string =>
+  now - time < FRESH_MS ? 'just now' : `${now - time < 90_000 ? '1 min' : formatAge(now - time)} ago`;
 
 /** Whether all that is known about the cluster may be out of date. */
 export const isStale = (cluster: Pick<ClusterSnapshot, 'state' | 'seenAt'>, now = Date.now()): boolean =>

@@ -138,7 +138,7 @@ describe('The status bar', () => {
 
       mock.timers.tick(60_000);
 
-      assert.match(item.text, /healthy · 2 may fail · seen 60 s ago · free$/);
+      assert.match(item.text, /healthy · 2 may fail · seen 1 min ago · free$/);
     } finally {
       statusBar.dispose();
       mock.timers.reset();

@@ -19,7 +19,7 @@ import type { Operator } from '../../core/operator';
 import { menuSuffix } from '../needs';
 import { platformWords } from '../platformWords';
 import { appTarget, Target } from '../target';
-import { age, lastSeen, READING } from '../words';
+import { ago, lastSeen, READING } from '../words';
 import { healthsOf, processesOf, summarizeProcesses, type ShownProcess } from './appProcesses';
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
 import { describeDataAtRisk, describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
@@ -270,7 +270,7 @@ function releaseRow(
   { releases, withImage }: AppDetails,
 ): Row {
   const isCurrent = version === releases[0]?.version;
-  const when = createdAt === undefined ? undefined : `${age(Date.now() - createdAt)} ago`;
+  const when = createdAt === undefined ? undefined : ago(createdAt);
   return new Row({
     id: `${cluster.id}/app/${app}/release/${version}`,
     label: `v${version}`,

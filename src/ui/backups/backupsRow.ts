@@ -11,18 +11,14 @@ import {
 } from '../../core/model/data/backups';
 import { PAUSE_RULES } from '../../core/model/data/restoreCluster';
 import type { DatabaseSnapshot } from '../../core/model/data/database';
-import { capitalize, formatAge, joinNames } from '../../core/model/format';
+import { capitalize, joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
-
-function ago(time: number): string {
-  const age = Date.now() - time;
-  return age < 90_000 ? 'just now' : `${formatAge(age)} ago`;
-}
+import { ago } from '../words';
 
 /** The worst outcome, or else the age of the oldest test. */
 function summarizeTests(tests: readonly RestoreTest[]): string {

@@ -3,7 +3,7 @@ import { describeIncident } from '../../core/model/apps/health';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { UnitHealth } from '../../core/model/cluster/units';
 import { appTarget } from '../target';
-import { age } from '../words';
+import { ago } from '../words';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
@@ -27,7 +27,7 @@ export function incidentRows(cluster: ClusterSnapshot, { id, incidents = [] }: A
   const target = appTarget(cluster, { name: id });
   return incidents.map(({ kind, process, at, detail }) => {
     const label = describeIncident(kind).replace(/^./, (first) => first.toUpperCase());
-    const when = `${age(Math.max(0, Date.now() - at))} ago`;
+    const when = ago(at);
     return new Row({
       id: `${cluster.id}/app/${id}/incident/${kind}`,
       label,
@@ -53,7 +53,7 @@ export function failedRequestRows(cluster: ClusterSnapshot, { id, requestFailure
   if (requestFailures === undefined) return [];
   const target = appTarget(cluster, { name: id });
   const label = describeFailedRequests(requestFailures);
-  const began = `${age(Math.max(0, Date.now() - requestFailures.since))} ago`;
+  const began = ago(requestFailures.since);
   const row = new Row({
     id: `${cluster.id}/app/${id}/requests`,
     label,

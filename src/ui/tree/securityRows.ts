@@ -12,7 +12,7 @@ import { descriptorOf, isOnComputer, isOnServers, reachedFrom } from '../../core
 import type { Operator } from '../../core/operator';
 import { platformWords } from '../platformWords';
 import { Target } from '../target';
-import { age, count, list } from '../words';
+import { ago, count, list } from '../words';
 import { accessKeysRows } from '../access/accessKeyRows';
 import { gitKeysRows } from '../git/gitKeyRows';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from '../rows/icons';
@@ -316,7 +316,7 @@ function hostKeyFact({ nodes }: ClusterSnapshot, seen: SecuritySeen | undefined)
 
 /** Empty while the platform answers. */
 const whenSeen = ({ isOutdated, seenAt }: SecuritySeen): string[] =>
-  isOutdated && seenAt !== undefined ? [`seen ${age(Date.now() - seenAt)} ago`] : [];
+  isOutdated && seenAt !== undefined ? [`seen ${ago(seenAt)}`] : [];
 
 const STATES: Readonly<Record<DnsReport['state'], { readonly text: string; readonly state: 'good' | 'wrong' }>> = {
   working: { text: 'works', state: 'good' },

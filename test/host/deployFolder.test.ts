@@ -159,6 +159,18 @@ describe('From the Explorer', () => {
     assert.deepEqual(done.slice(-2), ['Dockerfile as test on one', 'Dockerfile.prod as live on two']);
   });
 
+  it("on an app's row, a deploy elsewhere takes the app's folder, and asks for the cluster and the name", async () => {
+    write('Dockerfile.prod', DOCKERFILE);
+    await click(deployApp, 'Dockerfile.prod', [], ['shop']);
+    clusters['two'] = [];
+    const onRow: Command = () =>
+      deployAppTo(services, readCall(new Target('one', undefined, undefined, { name: 'shop' })));
+
+    await click(onRow, '.', ['two'], ['staging']);
+
+    assert.equal(done.at(-1), 'Dockerfile.prod as staging on two');
+  });
+
   it('a deploy elsewhere leaves the one-click target alone, whether it succeeds, fails or is cancelled', async () => {
     write('Dockerfile', DOCKERFILE);
     await click(deployApp, '.', [], ['shop']);

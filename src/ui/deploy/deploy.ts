@@ -1,6 +1,8 @@
 /** The commands that deploy. */
+import path from 'node:path';
 import * as vscode from 'vscode';
 import type { Deployment } from '../../core/deploy/flow/shared/deployment';
+import { lastDeploys } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { askForRequest } from './askForRequest';
@@ -19,7 +21,17 @@ const deployCommand =
 
 /** Deploys a folder, the sample app or an image. A folder from the Explorer or an editor goes where it went before. */
 export const deployApp = deployCommand({ asksWhere: false });
-export const deployAppTo = deployCommand({ asksWhere: true });
+
+/** An app's row says what to deploy, not where: the folder from which that app was deployed, if this workspace knows it. */
+export const deployAppTo: Command = (services, call) => {
+  if (call.by === 'user' && call.target?.app !== undefined) {
+    const { clusterId, app } = call.target;
+    const last = lastDeploys(services).find((each) => each.clusterId === clusterId && each.app === app.name);
+    const resource = last && vscode.Uri.file(path.join(last.folder, last.dockerfile ?? ''));
+    Object.assign(call, { target: undefined, resource });
+  }
+  return deployCommand({ asksWhere: true })(services, call);
+};
 
 /** Deploys the open folder. If several are open, the user chooses one. */
 export const deployFolder: Command = (services, call) => {

@@ -8,6 +8,7 @@ import { openPorts } from './ui/admin/openPorts';
 import { alertCommands } from './ui/alerts/commands';
 import { appCommands } from './ui/apps/commands';
 import { breakLinks } from './ui/breakLinks';
+import { askForLostRow, hasLostRow } from './ui/calls/lostRow';
 import type { Command, Services } from './ui/calls/services';
 import { addNode } from './ui/nodes/addNode';
 import { breakSomething } from './ui/practice/breakSomething';
@@ -150,10 +151,15 @@ export { offerToRepeat } from './ui/deploy/deploy';
 export { reopenPorts } from './ui/apps/open';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
-export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {
+export async function runCommand(services: Services, id: string, ...args: unknown[]): Promise<unknown> {
   let call: Call | undefined;
   try {
-    call = readCall(argument);
+    call = readCall(args[0]);
+    if (hasLostRow(services, id, args)) {
+      const row = await askForLostRow(services, id);
+      if (row === undefined) return undefined;
+      call = readCall(row);
+    }
     const run = commands[id];
     if (run === undefined) throw new Error(`The command ${id} has no implementation.`);
     return await run(services, call);

@@ -93,11 +93,11 @@ function registerCommands(services: Services, onRun: () => void): vscode.Disposa
     contributes: { commands: readonly { command: string }[] };
   };
   const register = ({ command }: { command: string }): vscode.Disposable =>
-    vscode.commands.registerCommand(command, async (argument: unknown) => {
+    vscode.commands.registerCommand(command, async (...args: unknown[]) => {
       onRun();
       // Relative to the bundle: dist/commands.js is next to dist/extension.js.
       const { runCommand } = await import('./commands.js');
-      return toPublicResult(await runCommand(services, command, argument));
+      return toPublicResult(await runCommand(services, command, ...args));
     });
   return vscode.Disposable.from(...contributes.commands.map(register));
 }

@@ -67,6 +67,7 @@ class FakeWindow {
       tree: {
         note: (id: string, { stepId, detail }: StepProgress) => void this.done.push(`${id}: ${stepId} ${detail}`),
         reveal: () => Promise.resolve(),
+        redrawAll: () => undefined,
       },
     };
     this.services = services as unknown as Services;

@@ -12,16 +12,17 @@ import { partOf } from './partOf';
 import { randomClusters } from './randomClusters';
 
 /** What was read about the app while all was well. */
+const details = {
+  processes: [1, 2].map((number) => ({ type: 'web', number, release: 'v2', state: 'up' })),
+  releases: [],
+  withImage: [],
+  domains: [],
+  configNames: [],
+};
 const operator = partOf<Operator>({
   apps: partOf<Operator['apps']>({
     appsOf: () => ({ apps: [{ id: 'shop', owner: '', structure: { web: 2 } }] }),
-    detailsOf: () => ({
-      processes: [1, 2].map((number) => ({ type: 'web', number, release: 'v2', state: 'up' })),
-      releases: [],
-      withImage: [],
-      domains: [],
-      configNames: [],
-    }),
+    detailsOf: () => details,
   }),
   deploys: partOf<Operator['deploys']>({ building: () => [] }),
   admin: partOf<Operator['admin']>({ seen: () => undefined }),
@@ -148,6 +149,19 @@ describe('One status in the tree, the status bar and the pages', () => {
       for (const number of [/(\d of \d) (?:up|etcd|Swarm|reachable)/, /(\d|none)(?: more)? may fail/])
         assert.ok(new Set(texts.flatMap((text) => number.exec(text)?.[1] ?? [])).size <= 1, texts.join('\n'));
     });
+  });
+
+  it('every row has an id of its own, also while a stopping process and its successor share a name and a node', () => {
+    whenever(
+      ({ cluster }) => (cluster.processes ?? []).length > 0,
+      ({ cluster }) => {
+        const processes = cluster.processes?.flatMap((each) => [{ ...each, state: 'stopping' as const }, each]) ?? [];
+        for (const state of [cluster, { ...cluster, processes }]) {
+          const ids = all(clusterRow(state, operator)).map(({ facts }) => facts.id);
+          assert.deepEqual(ids, [...new Set(ids)]);
+        }
+      },
+    );
   });
 
   it('all places name the overload of a node that has stopped answering', () => {

@@ -84,6 +84,25 @@ describe('The tree', () => {
     assert.deepEqual(refreshed(clusterRow({ ...healthy, state: 'degraded' })), ['deis']);
   });
 
+  it('A changed tooltip refreshes its row only if VS Code has asked for it', () => {
+    const row = clusterRow(healthy);
+    const later = (): Row => clusterRow({ ...healthy, domain: 'example.com' });
+    row.toTreeItem();
+    assert.deepEqual(row.update(later()), []);
+    assert.match((row.showTooltip() as vscode.MarkdownString).value, /example/);
+
+    assert.deepEqual(row.update(later()), []);
+    assert.deepEqual(row.update(clusterRow(healthy)), [row]);
+  });
+
+  it('The age of an old state does not refresh its row every second', () => {
+    const seen = (seconds: number): Row => clusterRow({ ...healthy, seenAt: Date.now() - seconds * 1000 });
+    const row = seen(50);
+    row.toTreeItem();
+
+    assert.deepEqual(row.update(seen(55)), []);
+  });
+
   it('The rows below a cluster are as old as its own text, however late VS Code asks for them', () => {
     const row = clusterRow(healthy);
     const nodes = NUMBERS.map((n) => node(n, { state: 'unreachable' }));

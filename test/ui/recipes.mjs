@@ -243,38 +243,33 @@ export async function expand(page, view, label) {
   });
 }
 
-/**
- * Right-clicks a row and chooses an item (submenus: hover the parent first). A menu ignores clicks for a moment after it opened, on
- * a busy machine for longer, and stays open. A menu that opened while the row changed may lack the item, and is opened again. A
- * command chosen while VS Code refreshes the tree does not get its row and asks for it. `opened` is what appears otherwise.
- */
-export async function chooseFromContextMenu(page, row, item, opened) {
-  const choice = page.getByRole('menuitem', { name: item });
-  await retry(page, `The menu item "${item}" can't be chosen`, async (timeout) => {
-    if (!(await choice.isVisible())) {
-      if (await page.locator('.context-view-block').isVisible()) await page.keyboard.press('Escape');
-      await row.click({ button: 'right', timeout });
-    }
-    await page.getByRole('menuitem').first().waitFor({ timeout });
-    const items = await page.getByRole('menuitem').allInnerTexts();
-    if (!(await choice.isVisible())) throw new Error(`the menu has ${items.join(', ')}.`);
-    await choice.click({ delay: 200, timeout });
-    await choice.waitFor({ state: 'hidden', timeout: 5 * timeout }); // A second click would choose it again.
-    if (opened === undefined) return;
-    const lostRow = questionForLostRow(page);
-    await opened.or(lostRow).first().waitFor();
-    if (await lostRow.isVisible()) {
-      await page.keyboard.press('Escape');
-      throw new Error('the tree was being refreshed.');
-    }
-  });
+/** Right-clicks a row, and returns when its menu takes clicks. */
+export async function openContextMenu(page, row, position) {
+  await row.click({ button: 'right', position });
+  await page.getByRole('menuitem').first().waitFor();
+  // A menu listens from 100 ms after it has opened. The page runs its timers in order, however busy it is.
+  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 100)));
 }
 
-/** A command that is chosen while VS Code refreshes the tree does not get its row, and asks for it. */
+/** Right-clicks a row and chooses an item, once. Fails if the command loses its row before `opened` appears. */
+export async function chooseFromContextMenu(page, row, item, opened) {
+  await openContextMenu(page, row);
+  const choice = page.getByRole('menuitem', { name: item });
+  const items = await page.getByRole('menuitem').allInnerTexts();
+  if (!(await choice.isVisible())) throw new Error(`The menu has no "${item}", but ${items.join(', ')}.`);
+  await choice.click();
+  await choice.waitFor({ state: 'hidden' });
+  if (opened === undefined) return;
+  const lostRow = questionForLostRow(page);
+  await opened.or(lostRow).first().waitFor();
+  if (await lostRow.isVisible()) throw new Error(`"${item}" has lost its row.`);
+}
+
+/** A command that is chosen while VS Code refreshes a row above does not get its row, and asks for it. */
 export const questionForLostRow = (page) =>
   quickInput(page)
     .locator('.quick-input-title:visible') // VS Code keeps the text of a closed question.
-    .filter({ hasText: /^Which (cluster|node|unit)/ });
+    .filter({ hasText: 'which row did you click?' });
 
 /** Waits for the notification whose message contains `text`; click its buttons through `notificationButton`. */
 export async function notification(page, text, timeout = MAX_WAIT_MS) {

@@ -7,7 +7,7 @@ import { describeSoftware } from '../../src/core/watch/describe';
 import { Listeners } from '../../src/core/watch/listeners';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 
-const CLUSTER: ClusterSnapshot = {
+export const CLUSTER: ClusterSnapshot = {
   id: 'deis-aaaaa',
   name: 'deis',
   provider: 'digitalocean',

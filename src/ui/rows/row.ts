@@ -26,6 +26,8 @@ export class Row implements Targeted {
   #facts: RowFacts;
   /** What VS Code shows. Absent: it has not asked. */
   #shownText: string | undefined;
+  /** Absent: VS Code has not asked since it got the text. */
+  #shownTooltip: string | undefined;
   /** Facts with another text, until VS Code asks for it. */
   #nextFacts: RowFacts | undefined;
   #shownChildren: readonly Row[] | undefined;
@@ -46,8 +48,14 @@ export class Row implements Targeted {
     return this.facts.faultId;
   }
 
+  /** VS Code shows an error instead of two rows with one id, such as a stopping process and its successor. So the second is numbered. */
   children(): Row[] {
-    return this.facts.children?.() ?? [];
+    const counts = new Map<string, number>();
+    return (this.facts.children?.() ?? []).map((row) => {
+      const number = (counts.get(row.facts.id) ?? 0) + 1;
+      counts.set(row.facts.id, number);
+      return number === 1 ? row : numbered(row, number);
+    });
   }
 
   /** For VS Code, which keeps these rows. */
@@ -57,17 +65,26 @@ export class Row implements Targeted {
     return children;
   }
 
-  /** After a collapse. An app's details are read only while its row is open. */
+  /** For VS Code, which asks when the pointer rests on the row, and keeps the answer until the row is refreshed. */
+  showTooltip(): vscode.MarkdownString | string {
+    this.#shownTooltip = this.#tooltipText();
+    return this.facts.tooltip ?? '';
+  }
+
+  /** After a collapse. An app's details are read only while its row is open, and the refresh makes VS Code ask again when it opens. */
   hideChildren(): void {
     this.#shownChildren = undefined;
+    this.#shownText = '';
   }
 
   /**
    * Takes over the content of `row` and returns the rows to refresh. While VS Code refreshes a row, it forgets the rows below: a
-   * command from their menu would be called without its row. So only rows that look different are refreshed.
+   * command from their menu would be called without its row. So only rows that look different are refreshed. Tooltips have figures
+   * that change at each check, so one counts only if VS Code has asked for it.
    */
   update(row: Row): Row[] {
-    if (this.#shownText !== undefined && this.#shownText !== row.#text()) {
+    const hasOldTooltip = this.#shownTooltip !== undefined && this.#shownTooltip !== row.#tooltipText();
+    if (hasOldTooltip || (this.#shownText !== undefined && this.#shownText !== row.#text())) {
       // VS Code may be about to ask for the rows below the old text. They must be as old, or "healthy" stands above dead nodes.
       this.#nextFacts = row.#facts;
       this.#shownChildren = undefined;
@@ -85,22 +102,28 @@ export class Row implements Targeted {
     return children.flatMap((child, index) => shown?.[index]?.update(child) ?? []);
   }
 
-  /** Everything that VS Code shows or uses, except for the rows below. */
+  /** Everything that VS Code shows or uses, except for the tooltip and the rows below. */
   #text(): string {
-    const { children, icon, tooltip, ...texts } = this.facts;
-    const words = typeof tooltip === 'object' ? tooltip.value : tooltip;
-    return JSON.stringify([texts, icon?.id, icon?.color?.id, words, children !== undefined]);
+    const { children, icon, ...texts } = this.facts;
+    return JSON.stringify([{ ...texts, tooltip: undefined }, icon?.id, icon?.color?.id, children !== undefined]);
+  }
+
+  #tooltipText(): string {
+    const { tooltip = '' } = this.facts;
+    return typeof tooltip === 'string' ? tooltip : tooltip.value;
   }
 
   toTreeItem(): vscode.TreeItem {
     this.#facts = this.#nextFacts ?? this.#facts;
     this.#nextFacts = undefined;
+    // VS Code has just forgotten both.
+    this.#shownChildren = undefined;
+    this.#shownTooltip = undefined;
     const { facts } = this;
     this.#shownText = this.#text();
     const item = new vscode.TreeItem(facts.label, this.#collapsible());
     item.id = facts.id;
     item.description = facts.description ?? '';
-    item.tooltip = facts.tooltip ?? '';
     if (facts.icon !== undefined) item.iconPath = facts.icon;
     if (facts.context !== undefined) item.contextValue = facts.context;
     if (facts.command !== undefined) item.command = facts.command;
@@ -123,6 +146,15 @@ export class Row implements Targeted {
       ? vscode.TreeItemCollapsibleState.Expanded
       : vscode.TreeItemCollapsibleState.Collapsed;
   }
+}
+
+function numbered({ facts }: Row, number: number): Row {
+  const { id, children } = facts;
+  return new Row({
+    ...facts,
+    id: `${id}#${number}`,
+    ...(children && { children: () => children().map((row) => numbered(row, number)) }),
+  });
 }
 
 /**

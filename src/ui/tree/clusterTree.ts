@@ -4,11 +4,13 @@ import { joinNames } from '../../core/model/format';
 import type { StepProgress } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
+import type { ShownRow } from '../calls/services';
 import type { LazyOperator } from '../lazyOperator';
 import { count, NO_MEMBER, NODE_STATES } from '../words';
 import { Clicks } from './clicks';
 import type { clusterRow } from './clusterRow';
 import { FAILURE_ICON } from '../rows/icons';
+import { Redraws } from './redraws';
 import type { rootRow } from './rootRow';
 import { Row } from '../rows/row';
 import { healthOf, healthOfProcess } from '../../core/model/cluster/units';
@@ -16,7 +18,7 @@ import { findLacks } from '../needs';
 import { processesWithoutUnit, processName } from '../../core/model/apps/processes';
 import { isSimulated } from '../../core/model/machines/providers';
 
-/** Changes within this time are shown together. */
+/** The badge and the palette follow changes after this time. */
 const DEBOUNCE_MS = 80;
 /** Updates ages such as "seen 3 min ago", which change without an event. */
 const AGE_UPDATE_MS = 20_000;
@@ -29,18 +31,24 @@ export interface Rows {
 
 /** The Clusters view. Polls only while it is visible. */
 export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposable {
-  readonly #treeChanged = new vscode.EventEmitter<Row[] | undefined>();
+  readonly #redraws: Redraws = new Redraws(
+    () => this.#findChanges(),
+    (marker) => this.#view.reveal(marker),
+  );
   readonly #view: vscode.TreeView<Row>;
   readonly #owned: Disposable[] = [];
   readonly #clicks = new Clicks();
   readonly #notes = new Map<string, StepProgress>();
-  /** Not a row of the view. Undefined until the clusters are read. */
+  /** The ids of the open rows. Unlike the rows, they outlast a refresh. */
+  readonly #open = new Set<string>();
+  /** Not a row of the view. Undefined until VS Code has asked for the top rows, and again after a refresh of all. */
   #root: Row | undefined;
+  #isAllOutdated = false;
   #updateTimer: NodeJS.Timeout | undefined;
   #ageTimer: NodeJS.Timeout | undefined;
   #watching: Disposable | undefined;
 
-  readonly onDidChangeTreeData = this.#treeChanged.event;
+  readonly onDidChangeTreeData = this.#redraws.event;
 
   constructor(
     private readonly operator: LazyOperator,
@@ -52,12 +60,14 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     this.#owned.push(
       this.#view,
       this.#clicks,
-      this.#treeChanged,
+      this.#redraws,
       operator.onDidChange(() => this.#changed()),
       this.#view.onDidCollapseElement(({ element }) => {
         element.hideChildren();
-        this.#treeChanged.fire([element]); // VS Code asks for the children again when the row is opened.
+        this.#open.delete(element.facts.id);
+        this.#redraws.request();
       }),
+      this.#view.onDidExpandElement(({ element }) => this.#open.add(element.facts.id)),
       this.#view.onDidChangeVisibility(({ visible }) => {
         this.#setVisible(visible);
         setMenuKeys(operator, visible);
@@ -75,33 +85,55 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     return item;
   }
 
+  resolveTreeItem(item: vscode.TreeItem, row: Row): vscode.TreeItem {
+    item.tooltip = row.showTooltip();
+    return item;
+  }
+
   async getChildren(row?: Row): Promise<Row[]> {
     if (row !== undefined) {
+      this.#open.add(row.facts.id);
       return row.showChildren();
     }
     this.#root = undefined;
     try {
       // The view shows a progress bar, not the welcome view, until the journals are read.
       await this.operator.loadIfNeeded();
+      this.#root = this.#createRoot();
     } catch (error) {
       this.log.error('Could not read the clusters', error);
-      return [failureRow(messageOf(error))];
+      this.#root = rootOf([failureRow(messageOf(error))]);
     }
-    this.#root = this.#createRoot();
-    return this.#root?.showChildren() ?? [];
+    return this.#root.showChildren();
   }
 
-  #createRoot(): Row | undefined {
-    return this.rows()?.rootRow(this.operator, this.#notes);
+  #createRoot(): Row {
+    return this.rows()?.rootRow(this.operator, this.#notes) ?? rootOf([]);
   }
 
-  /** `reveal` is used for root rows only. */
-  getParent(): undefined {
-    return undefined;
+  getParent(row: Row): Promise<never> | undefined {
+    return this.#redraws.parentOf(row);
+  }
+
+  shownRows(): ShownRow[] {
+    const below = (parent: Row, above: readonly string[]): ShownRow[] =>
+      parent
+        .children()
+        .flatMap((row) => [
+          { row, above },
+          ...(this.#open.has(row.facts.id) ? below(row, [...above, row.facts.label]) : []),
+        ]);
+    return below(this.#createRoot(), []);
+  }
+
+  redrawAll(): void {
+    this.#isAllOutdated = true;
+    this.#redraws.request();
   }
 
   async reveal(cluster: ClusterSnapshot): Promise<void> {
     await vscode.commands.executeCommand('deis.clusters.focus');
+    await new Promise<void>((resolve) => this.#redraws.request(resolve)); // A new cluster has no row before.
     const row = this.rows()?.clusterRow(cluster, this.operator.loaded);
     if (row !== undefined) await this.#view.reveal(row, { expand: true, select: true, focus: false });
   }
@@ -122,13 +154,14 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   }
 
   #changed(): void {
+    this.#redraws.request();
     this.#updateTimer ??= setTimeout(() => {
       this.#updateTimer = undefined;
-      this.#update();
+      this.#updateBadgeAndKeys();
     }, DEBOUNCE_MS);
   }
 
-  #update(): void {
+  #updateBadgeAndKeys(): void {
     const clusters = this.operator.snapshots();
     const failures = clusters.flatMap(failuresOf);
     this.#view.badge =
@@ -136,11 +169,19 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
         ? undefined
         : { value: failures.length, tooltip: `${count(failures.length, 'problem')}: ${joinNames(failures)}` };
     setMenuKeys(this.operator, this.#view.visible);
-    // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
-    const next = this.#view.visible && this.#root !== undefined ? this.#createRoot() : undefined;
-    const changed = next && this.#root?.update(next);
-    const isRootChanged = changed === undefined || changed.some((row) => row === this.#root);
-    this.#treeChanged.fire(isRootChanged ? undefined : changed);
+  }
+
+  #findChanges(): Row[] | 'all' {
+    // While the view is hidden, nothing is read for its open rows.
+    if (!this.#view.visible) return [];
+    const root = this.#root;
+    if (!this.#isAllOutdated) {
+      const changed = root?.update(this.#createRoot()) ?? [];
+      if (!changed.some((row) => row === root)) return changed;
+    }
+    this.#isAllOutdated = false;
+    this.#root = undefined;
+    return 'all';
   }
 
   /** Polls while the view is visible, and refreshes when it becomes visible, to find changes by other windows. */
@@ -150,7 +191,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     this.#watching = undefined;
     if (isVisible) {
       this.#watching = this.operator.watch();
-      this.#ageTimer = setInterval(() => this.#update(), AGE_UPDATE_MS);
+      this.#ageTimer = setInterval(() => this.#changed(), AGE_UPDATE_MS);
+      this.#redraws.request();
       void this.#refresh();
     }
   }
@@ -163,6 +205,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     }
   }
 }
+
+const rootOf = (rows: Row[]): Row => new Row({ id: '', label: '', children: () => rows });
 
 function failureRow(message: string): Row {
   return new Row({

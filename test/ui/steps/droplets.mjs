@@ -95,10 +95,6 @@ export async function runDroplets(t, { page }) {
 
     await row(node).hover();
     await row(node).getByRole('button', { name: 'Power on node' }).click();
-    const isOn = page.getByRole('treeitem', { name: new RegExp(`^${node}, (?!powered off)`) });
-    const lostRow = ui.questionForLostRow(page);
-    await isOn.or(lostRow).first().waitFor();
-    if (await lostRow.isVisible()) await ui.pick(page, node);
     await rowSays('Nodes', '5 of 5 ready', 2 * MINUTE);
     await rowSays('Other units', 'swapon.service 5/5', 2 * MINUTE);
     await ui.typeInTerminal(page, '\r');

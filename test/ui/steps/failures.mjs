@@ -62,13 +62,9 @@ export async function simulateFailures(t, { page }) {
 
   await t.test('the menu of a node offers only node failures, and the palette ends all failures', async () => {
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
-    // While VS Code refreshes the tree, the menu does not pass its row.
-    await ui.retry(page, 'The menu of deis-2 does not offer its failures', async () => {
-      await page.keyboard.press('Escape');
-      await ui.chooseFromContextMenu(page, row('deis-2'), 'Simulate a Failure');
-      await question('Simulate a Failure');
-      assert.ok(!(await ui.pickLabels(page)).some((label) => /API|Network/.test(label)), 'only node failures');
-    });
+    await ui.chooseFromContextMenu(page, row('deis-2'), 'Simulate a Failure');
+    await question('Simulate a Failure');
+    assert.ok(!(await ui.pickLabels(page)).some((label) => /API|Network/.test(label)), 'only node failures');
     await ui.pick(page, 'SSH is refused');
     await question('For how long?');
     await ui.pick(page, 'Until you end it');

@@ -21,12 +21,9 @@ export async function showNodeMenu(t, { page }) {
     for (const label of ['deis-5', 'Units']) await ui.expand(page, VIEW, label);
     await row('deis-router@').waitFor();
     const powerOff = page.getByRole('menuitem', { name: 'Power off node' });
-    await ui.retry(page, 'The menu of deis-2 has no Power off node', async (timeout) => {
-      const { width } = await row('deis-2').boundingBox();
-      if (!(await powerOff.isVisible()))
-        await row('deis-2').click({ button: 'right', position: { x: width - 60, y: 12 }, timeout });
-      await powerOff.waitFor({ timeout });
-    });
+    const { width } = await row('deis-2').boundingBox();
+    await ui.openContextMenu(page, row('deis-2'), { x: width - 60, y: 12 });
+    await powerOff.waitFor();
     await shipWindow(page, 'tree', {}, powerOff);
     await page.keyboard.press('Escape');
     await row('deis-5').locator('.monaco-tl-twistie').click();

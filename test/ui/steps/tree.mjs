@@ -75,12 +75,6 @@ export async function readTree(t, { page }) {
 
   const widget = () => page.locator('.quick-input-widget');
   const menuItems = () => page.locator('.monaco-menu').getByRole('menuitem');
-  const openMenu = (label) =>
-    ui.retry(page, `The row "${label}" has no menu`, async (timeout) => {
-      if (await menuItems().first().isVisible()) return;
-      await row(label).click({ button: 'right', timeout });
-      await menuItems().first().waitFor({ timeout });
-    });
 
   const ownViolations = async () =>
     (await ui.accessibilityViolations(page, '.quick-input-widget, .part.sidebar')).filter(
@@ -103,7 +97,7 @@ export async function readTree(t, { page }) {
 
   await t.test('the menu of the cluster is short, and the wizard asks one question before its list', async () => {
     await ui.setTheme(page, 'dark');
-    await openMenu(ui.CLUSTER);
+    await ui.openContextMenu(page, row(ui.CLUSTER));
     const entries = await menuItems().allInnerTexts();
     assert.ok(entries.length <= 10 && entries[0] === 'Deploy App…', entries.join(', '));
     await page.getByRole('menuitem', { name: 'Manage' }).hover();

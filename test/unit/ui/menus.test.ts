@@ -5,11 +5,12 @@ import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../
 import { PROVIDER_NAMES } from '../../../src/core/model/machines/providers';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
+import { isOnRow } from '../../../src/ui/calls/rowMenus';
 import { findLacks, menuSuffix } from '../../../src/ui/needs';
 import { clusterContext, nodeContext, platformContext } from '../../../src/ui/rows/rowContext';
 import { CLUSTER_STATES, NODE_STATES } from '../../../src/ui/words';
 import { DEIS } from '../../software';
-import { commands, menuOf, menus, paletteOf, paletteRuleOf, submenus } from './menus';
+import { commands, holds, menuOf, menus, paletteOf, paletteRuleOf, submenus } from './menus';
 
 type Changes = Partial<ClusterSnapshot>;
 
@@ -70,15 +71,36 @@ const CONTEXTS = new Set([
 ]);
 
 describe('Context menus', () => {
-  it('no row has more than ten entries or an entry twice, in any state', () => {
+  it('no row has more than ten entries, an app twelve, or an entry twice, in any state', () => {
     assert.ok(['app', 'apps', 'security', 'unit.up', 'security.dns'].every((context) => CONTEXTS.has(context)));
     for (const context of CONTEXTS) {
       const top = menuOf(context);
       const below = submenus.filter(({ label }) => top.includes(label)).map(({ id }) => menuOf(context, id));
-      for (const menu of [top, ...below]) assert.ok(menu.length <= 10, `${context}: ${menu.join(', ')}`);
+      const most = /^app(\.|$)/.test(context) ? 12 : 10;
+      for (const menu of [top, ...below]) assert.ok(menu.length <= most, `${context}: ${menu.join(', ')}`);
       const all = [top, ...below].flat();
       assert.deepEqual(all, [...new Set(all)], context);
     }
+  });
+
+  it('a command that has lost its row offers the rows on which VS Code shows it', () => {
+    const shownOn = (viewItem: string, menu: string): string[] =>
+      (menus[menu] ?? [])
+        .filter(({ when }) => holds(when, { view: 'deis.clusters', viewItem }))
+        .flatMap(({ command, submenu = '' }) => command ?? shownOn(viewItem, submenu));
+
+    for (const context of CONTEXTS) {
+      const shown = shownOn(context, 'view/item/context');
+      for (const { command } of commands)
+        assert.equal(isOnRow({ commands, menus }, command, context), shown.includes(command), `${command} ${context}`);
+    }
+  });
+
+  it('an app has its settings and the deploy elsewhere', () => {
+    const menu = (changes?: Changes): string => menuOf(`app${menuSuffix(cluster(changes))}`).join();
+
+    assert.match(menu(LOCAL), /Deploy App Elsewhere…,App Settings…/);
+    assert.doesNotMatch(menu(), /App Settings/);
   });
 
   it('a healthy cluster leads with Deploy, and offers nothing for a platform that does not run', () => {

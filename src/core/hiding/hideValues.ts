@@ -1,7 +1,7 @@
 /** Removes an app's configuration values from what it has printed. Programs escape, wrap and cut off values, so parts are hidden too. */
 import { HIDDEN, Redactor } from '../model/machines/redact';
 import { stripColours } from '../parse/lines';
-import { ordinaryWordsOf } from './ordinaryWords';
+import { ordinaryWordsOf, withoutSecretWords } from './ordinaryWords';
 import type { NamedValue } from './showsSecret';
 
 export type { NamedValue };
@@ -160,6 +160,9 @@ export function hideGivenValues(
   });
 }
 
-/** It also hides what looks like a secret. */
-export const hideValues = (output: string, values: readonly NamedValue[], publicNames?: readonly string[]): string =>
-  new Redactor().redact(hideGivenValues(output, values, publicNames));
+/** It also hides what looks like a secret. The node that has named `publicNames` knows no secret of a .env file. */
+export const hideValues = (
+  output: string,
+  values: readonly NamedValue[],
+  publicNames: readonly string[] = [],
+): string => new Redactor().redact(hideGivenValues(output, values, withoutSecretWords(publicNames, values)));

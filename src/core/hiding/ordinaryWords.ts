@@ -4,6 +4,7 @@ import { showsSecret, type NamedValue } from './showsSecret';
 
 const WORDS = [
   'production prod development staging test local default none',
+  'True False TRUE FALSE None',
   'trace debug info warn warning error json',
   'database postgres postgresql pgsql mysql sqlite mongodb redis localhost public http https smtp',
 ].flatMap((line) => line.split(' '));
@@ -19,9 +20,14 @@ function secretWordsOf([, value]: NamedValue): string[] {
   return secret.toLowerCase().split(/[\s=;:"&@/#,]/);
 }
 
+/** Those of `words` that no secret among `values` has, with or without a slash before them. */
+export function withoutSecretWords(words: readonly string[], values: readonly NamedValue[]): string[] {
+  const secret = new Set(values.filter(showsSecret).flatMap(secretWordsOf));
+  return words.filter((word) => !secret.has(word.toLowerCase().replace(/^\//, '')));
+}
+
 /** They stay readable, unless a secret among `values` has the same word. */
 export function ordinaryWordsOf(values: readonly NamedValue[]): string[] {
-  const secret = new Set(values.filter(showsSecret).flatMap(secretWordsOf));
   const chosen = values.flatMap(([name, value]) => (CHOICE.test(name) && /^[a-z]{4,15}$/i.test(value) ? value : []));
-  return [...WORDS, ...chosen].filter((word) => !secret.has(word.toLowerCase()));
+  return withoutSecretWords([...WORDS, ...chosen], values);
 }

@@ -1,5 +1,6 @@
 /** Reads the last lines of a build that has failed. The extension uses it too, to name the line of the Dockerfile. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
+import { findFailedStep } from '../../core/deploy/diagnosis/outputOfFailure';
 import { quote, READ_ON, search, type BuildStep, type Diagnosis } from '../../core/deploy/diagnosis/rule';
 import type { Instruction } from '../../core/deploy/dockerfile/parse';
 import { readStages } from '../../core/deploy/dockerfile/stages';
@@ -14,12 +15,9 @@ export function findFailedLine(lines: readonly string[]): number | undefined {
   return line === undefined ? undefined : Number(line);
 }
 
-/** What the step that failed has printed. BuildKit begins each line with the step's number and the time, and cancels the other steps. */
-function findStepOutput(lines: readonly string[]): string[] {
-  const failed = /^#(\d+) ERROR: process /;
-  const step = lines.map((text) => failed.exec(text)?.[1]).find(Boolean) ?? '';
-  return lines.flatMap((text) => (text.startsWith(`#${step} `) ? (/^#\d+ \d+\.\d+ (.*)/s.exec(text)?.[1] ?? []) : []));
-}
+/** What the step that failed has printed, without its number and the time. */
+const findStepOutput = (lines: readonly string[]): string[] =>
+  findFailedStep(lines).flatMap((text) => /^#\d+ \d+\.\d+ (.*)/s.exec(text)?.[1] ?? []);
 
 /** A Dockerfile of version 0.6.0 repeats a failed install with Debian's build tools. If apt fails in between, both errors may matter. */
 function findLastTry(printed: readonly string[]): readonly string[] {
@@ -65,8 +63,9 @@ export function explainBuild(
   lines: readonly string[],
   instructions: readonly Instruction[],
   line?: number,
+  dockerfile = 'Dockerfile',
 ): { readonly message: string; readonly nextStep?: string | undefined } {
-  const failed = `The build failed${line === undefined ? '' : ` at line ${line} of the Dockerfile`}`;
+  const failed = `The build failed${line === undefined ? '' : ` at line ${line} of ${dockerfile === 'Dockerfile' ? 'the Dockerfile' : dockerfile}`}`;
   const reason = findBuildError(lines);
   const code = /did not complete successfully: exit code: (\d{1,3})/.exec(reason)?.[1];
   const failedLine = findFailedLine(lines) ?? 0;

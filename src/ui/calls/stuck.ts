@@ -15,6 +15,8 @@ export interface Stuck {
   readonly subfolders?: readonly string[] | undefined;
   /** The end of the output, and the message. Nothing is hidden in it yet. */
   readonly failure?: string;
+  /** The part of `failure` that has only our own words, so that nothing is hidden in it. */
+  readonly nextStep?: string | undefined;
   /** The folder was refused before anything was deployed, so its plan shows whether that still holds. */
   readonly isRefusal?: boolean;
   /** This app is released, so its log may show the cause. */

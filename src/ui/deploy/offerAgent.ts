@@ -1,10 +1,11 @@
 /** Decides which ends of a user's deploy lead to Ask Coding Agent. */
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { Deployment, DeployRequest } from '../../core/deploy/flow/shared/deployment';
+import { outputOfFailure } from '../../core/deploy/diagnosis/outputOfFailure';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { ClusterError, lastLinesOf } from '../../core/model/errors';
-import { foldFramesIn } from '../../core/parse/foldFrames';
+import { isDeployFailure } from '../../core/model/deploys/deployFailure';
+import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, stuckFolders, type Stuck } from '../calls/stuck';
 import { showError } from '../dialogs';
@@ -14,12 +15,22 @@ import { isSample } from './deployArguments';
 type Tried = Pick<Partial<Deployment>, 'apps' | 'declared'> & { readonly request: DeployRequest };
 
 /** Undefined: nothing is wrong. */
-function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'logOf'> | undefined {
-  if (ClusterError.is(ended)) return { failure: [...foldFramesIn(lastLinesOf(ended)), ended.message].join('\n') };
+function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'nextStep' | 'logOf'> | undefined {
+  if (ClusterError.is(ended))
+    return {
+      failure: [...outputOfFailure(ended), ended.message].join('\n'),
+      nextStep: isDeployFailure(ended) ? ended.nextStep : undefined,
+    };
   const { app, advice, isAnswering, isScaledToZero, hasOnlyWorkers, errorStatus, warnings = [] } = ended;
   if (advice === undefined && (isAnswering || isScaledToZero === true || hasOnlyWorkers === true)) return undefined;
   const state = advice === undefined ? `${describeBadAnswer(errorStatus)}.` : `does not work yet. ${advice}`;
   return { failure: [...warnings, `${app} is released, but ${state}`].join('\n'), logOf: app };
+}
+
+/** The pieces of a value between its references to stores, without those that only join two of them. */
+function textsAround(value: string): string[] {
+  const pieces = value.split(/(?<!\$)\$\{\{ *(?:database|redis)\.[\w.]{1,80} *\}\}/);
+  return pieces.length === 1 ? pieces : pieces.filter((piece) => !/^[:@/]*$/.test(piece));
 }
 
 const READ_MS = 30_000;
@@ -54,7 +65,8 @@ export function noteStuck(
     apps: apps?.map((each) => each.app),
     given: apps
       ?.flatMap(({ changes }) => Object.entries(changes?.values ?? {}))
-      .filter((each): each is [string, string] => each[1] !== null),
+      // A reference is no secret, and our own advice names it.
+      .flatMap(([name, value]) => (value === null ? [] : textsAround(value).map((text) => [name, text] as const))),
     atFailure: cluster && apps && readValues(services, cluster.id, apps),
   };
   stuckFolders.set(stuck.folder, stuck);

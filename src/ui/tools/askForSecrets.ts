@@ -7,6 +7,8 @@ import type { FoundApp } from '../calls/findApp';
 import { showInputBox } from '../dialogs';
 
 const NOT_IN_CHAT = 'Never ask for it in the chat. Ask the user to run Deploy This Folder when they have it.';
+const MAY_BE_EMPTY =
+  'An empty answer generates the secret, which is right unless the data needs an earlier one. Tell the user so, and deploy again. Never ask for it in the chat.';
 
 /** Each answer is also added to `typed`, so that it can be hidden. An empty one stands for a generated value. */
 export async function askForSecrets(
@@ -29,7 +31,7 @@ export async function askForSecrets(
     });
     if (text === undefined || (text === '' && !canGenerate))
       throw invalidInput(
-        `Nothing was changed, because the user has entered no value for ${name} of ${app}. ${NOT_IN_CHAT}`,
+        `Nothing was changed, because the user has entered no value for ${name} of ${app}. ${canGenerate ? MAY_BE_EMPTY : NOT_IN_CHAT}`,
       );
     if (text !== '') typed.push([name, text]);
     values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));

@@ -6,6 +6,7 @@ import { foldFrames } from '../../core/parse/foldFrames';
 import { isMatch, searchLog } from '../../core/parse/searchLog';
 import type { FoundApp } from '../calls/findApp';
 import { findApp, hidingValues, type Outcome, type Tool } from './toolCall';
+import { SECOND } from '../../core/model/measures';
 import { joinNames } from '../../core/model/format';
 import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/apps/traffic';
 import { readMinutes, FILTER_ARGUMENTS, readLogFilter } from '../traffic/logFilter';
@@ -15,20 +16,36 @@ export const LOG_LINES = { min: 1, max: 200, fallback: 50 };
 const SEARCHED_LINES = 2_000;
 const WORST_MINUTES = 5;
 
-const formatKnown = (lines: readonly AppLogLine[], isKnown: (line: AppLogLine) => boolean): string =>
-  lines
-    .map((line) => formatLogLine(isKnown(line) ? line : { ...line, text: '(withheld: its release is gone)' }))
+const WITHHELD = '(withheld: its release is gone)';
+
+/** Leaves out the lines of a log that say nothing. */
+export const withoutWithheld = (log: string): string =>
+  log
+    .split('\n')
+    .filter((line) => !line.endsWith(WITHHELD))
     .join('\n');
+
+const formatKnown = (lines: readonly AppLogLine[], isKnown: (line: AppLogLine) => boolean): string =>
+  lines.map((line) => formatLogLine(isKnown(line) ? line : { ...line, text: WITHHELD })).join('\n');
 
 export async function readEnd({ core, cluster, app }: FoundApp, count: number, signal: AbortSignal): Promise<Outcome> {
   // One stack trace may have more lines than were asked for.
   const log = foldFrames(parseLog(await core.apps.readLogs(cluster.id, app, CAUSE_LINES, signal))).slice(-count);
+  const { releases } = await core.apps.readDetails(cluster.id, app, signal);
+  // A change that failed had the same number as the next release.
+  const marked = log.map((line) =>
+    releases.some(
+      ({ version, createdAt = 0 }) => version === line.version && Date.parse(line.time) + SECOND < createdAt,
+    )
+      ? { ...line, process: `${line.process} (failed attempt)` }
+      : line,
+  );
   return {
     said:
       log.length === 0
         ? `${app} on ${cluster.name} has printed nothing. Call deisStatus to see whether it runs.`
         : `This is the end of the log of ${app} on ${cluster.name}.`,
-    output: (versions) => formatKnown(log, ({ version }) => versions.includes(version)),
+    output: (versions) => formatKnown(marked, ({ version }) => versions.includes(version)),
   };
 }
 

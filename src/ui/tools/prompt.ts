@@ -8,6 +8,7 @@ import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Services } from '../calls/services';
 import type { Stuck } from '../calls/stuck';
 import { appsOf, describeDraftWarnings, describeFolderPlan, GET_KEYS, readFolderPlan } from './folderPlan';
+import { withoutWithheld } from './logTool';
 import { hasNewerRelease, readSite } from './runningSite';
 import { asData, hidingOf } from './toolCall';
 
@@ -60,13 +61,15 @@ async function describeFindings(services: Services, task: Task, context: Operati
   const failure = isMended ? undefined : task.failure;
   const warnings = site.flatMap((each) => each.warnings).filter((text) => text !== failure);
   const lacksWarnings = plan !== undefined && ('file' in plan || plan.isReleased);
-  const section = (title: string, text = ''): string[] => (text === '' ? [] : [title + quote(hiding.hide(text))]);
+  /** Nothing is hidden in `own`, which are our own words in the text. */
+  const section = (title: string, text = '', own?: string): string[] =>
+    text === '' ? [] : [title + quote((own === undefined ? [text] : text.split(own)).map(hiding.hide).join(own))];
   return [
     describeTask(task, failure !== undefined),
-    ...section('## What has failed\n', failure),
+    ...section('## What has failed\n', failure, task.nextStep),
     ...section('## What the cluster has found in the running apps\n', warnings.join('\n')),
     ...site.flatMap((each) =>
-      section(`## The end of the log of ${each.app}\n`, each.log?.(each.versions, hiding.hide)),
+      section(`## The end of the log of ${each.app}\n`, withoutWithheld(each.log?.(each.versions, hiding.hide) ?? '')),
     ),
     ...(typeof found === 'string'
       ? section(

@@ -14,7 +14,9 @@ import {
   type Tool,
   type ToolCall,
 } from './toolCall';
-import type { App } from '../../core/model/cluster/apps';
+import type { App, AppDetails } from '../../core/model/cluster/apps';
+import { addressOfHost } from '../../core/model/apps/https';
+import { internalAddress } from '../../core/model/cluster/names';
 import { nameModes } from '../../core/model/apps/modes';
 import { describeFailedRequests } from '../../core/model/apps/traffic';
 
@@ -44,6 +46,18 @@ async function describeCluster({ core, signal }: ToolCall, cluster: ClusterSnaps
   return `Cluster ${cluster.name} (id ${cluster.id}): ${state}\nApps: ${joinNames(apps, MAX_LISTED) || 'none'}`;
 }
 
+async function findAddress(
+  { core, cluster, app }: FoundApp,
+  details: AppDetails,
+  signal: AbortSignal,
+): Promise<string> {
+  if (details.settings?.isPrivate === true) return `${internalAddress(app)}, only for the cluster's other apps`;
+  const local = await core.apps.addresses.findForBrowser(cluster.id, app, signal);
+  return (
+    local ?? addressOfHost(details.settings?.primaryDomain ?? `${app}.${cluster.domain ?? ''}`, details.certificates)
+  );
+}
+
 /** It leaves out the output of health checks and jobs, which may hold values. */
 async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal): Promise<string> {
   const details = await core.apps.readDetails(cluster.id, app, signal);
@@ -52,6 +66,7 @@ async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal
   const stateOf = (all: readonly { app: string; state: string }[] = []): string =>
     all.find((each) => each.app === app)?.state ?? 'none';
   const facts = [
+    `Address: ${await findAddress({ core, cluster, app }, details, signal)}`,
     `Processes: ${list(processes.map(({ type, number, release, state }) => `${type}.${number} ${release} ${state}`))}`,
     `Domains: ${list(domains)}`,
     `Modes: ${list(nameModes(modes))}`,

@@ -81,7 +81,12 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     nodes: core.nodes,
     units: [],
     platform: { state: 'complete' },
-    database: { databases: [...linked('database'), ...core.keptData.map((app) => ({ app, state: 'kept' }))] },
+    database: {
+      databases: [
+        ...linked('database').map((each) => ({ ...each, ...core.measured })),
+        ...core.keptData.map((app) => ({ app, state: 'kept' })),
+      ],
+    },
     redis: linked('redis'),
   });
   const deadline = (_: number, signal: AbortSignal) => ({ signal, dispose: ignore });
@@ -125,6 +130,8 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   const core = {
     /** The destroyed apps whose database the cluster has kept. */
     keptData: [] as string[],
+    /** What the snapshot says about each app's database. */
+    measured: {},
     nodes: [] as object[],
     gitProgram: 'git',
     snapshot,

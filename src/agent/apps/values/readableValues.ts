@@ -1,5 +1,6 @@
 /** What is not hidden in an app's output, because it is no secret and hiding it would make a log unreadable. */
 import type { NamedValue } from '../../../core/hiding/hideValues';
+import { withoutSecretWords } from '../../../core/hiding/ordinaryWords';
 import { showsSecret } from '../../../core/hiding/showsSecret';
 import { fieldId, ifSaved } from '../../../core/model/apps/appFile';
 import { urlsOf, type Linked } from '../../cluster/databaseLinks';
@@ -25,8 +26,14 @@ function namesOfDatabase(url: string): string[] {
   return [port, pathname.slice(1), host, `:${port}${pathname}`, host + pathname];
 }
 
-export function hidingOf(app: Linked, data: ReleaseData, all: readonly NamedValue[]): Hiding {
+export function hidingOf(
+  app: Linked & { readonly name: string },
+  data: ReleaseData,
+  all: readonly NamedValue[],
+): Hiding {
   const values = withoutPlainValues(all, data);
   const isSecret = (text: string): boolean => values.some((each) => each[1] === text && showsSecret(each));
-  return { values, publicNames: [...urlsOf(app).values()].flatMap(namesOfDatabase).filter((text) => !isSecret(text)) };
+  const ofDatabases = [...urlsOf(app).values()].flatMap(namesOfDatabase).filter((text) => !isSecret(text));
+  // The app's name is often that of its database, and the start of its paths.
+  return { values, publicNames: [...ofDatabases, ...withoutSecretWords([app.name, `/${app.name}`], values)] };
 }

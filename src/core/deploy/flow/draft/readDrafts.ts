@@ -58,5 +58,6 @@ export async function readDraftWarnings(
 ): Promise<Note[]> {
   const source = await findSource(flow, request, request.app);
   const { draft } = await readDraft(flow, source, { subfolders: request.subfolders });
-  return [...draft.leftOut, ...warningsOf(draft), ...draft.refusals];
+  const leftOut = draft.leftOut.map((note) => ({ ...note, text: `A plan leaves this out: ${note.text}` }));
+  return [...leftOut, ...warningsOf(draft), ...draft.refusals];
 }

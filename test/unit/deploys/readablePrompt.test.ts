@@ -1,0 +1,98 @@
+/** What a coding agent is told must be readable and true. askAgent.test.ts shows that it has no secrets. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import * as vscode from 'vscode';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
+import { DATABASE_PROXY } from '../../../src/protocol/database/server';
+import { AgentError } from '../../../src/agent/errors';
+import { deployApp } from '../../../src/ui/deploy/deploy';
+import { askCodingAgent } from '../../../src/ui/tools/askAgent';
+import { openEditor } from './codingAgent';
+import { answering, CLUSTER, CONTEXT } from './computer';
+import { printInLogs } from './printInLogs';
+
+const ASK = 'Ask Coding Agent';
+const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
+const fileWith = (site: object) => ({ 'deis.jsonc': JSON.stringify({ apps: { site } }) });
+
+describe('The prompt', () => {
+  it('hides neither our advice nor a reference, and has no log that says nothing', async (t) => {
+    const env = { DB_HOST: '${{database.host}}', DSN: 'hunter2hunter2@${{database.host}}', STYLE: 'driver' };
+    const { cluster, computer, promptAfter } = await openEditor(t, {
+      Dockerfile,
+      ...fileWith({ database: true, env }),
+    });
+    printInLogs(cluster, ['driver hunter2hunter2', 'Error: connect ECONNREFUSED 127.0.0.1:5432'], 1);
+    cluster.nodes.swarm.onTask = (task) => {
+      task.Status = { State: 'failed', ContainerStatus: { ContainerID: 'abc', ExitCode: 1 } };
+    };
+    t.mock.method(computer.core.apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v7: unknown\n');
+    const { prompt } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), answering('Deploy', ASK));
+    assert.match(prompt, /if its driver takes a postgresql:\/\/ URL.* such as \$\{\{database\.host\}\}/);
+    assert.match(prompt, /Set DB_HOST to "\$\{\{database\.host\}\}"/);
+    assert.doesNotMatch(prompt, /hunter2|withheld|end of the log/);
+  });
+
+  it('has only the failed step of a build', async (t) => {
+    const { cluster, computer, promptAfter } = await openEditor(t, { Dockerfile });
+    const lines = [
+      '#4 0.1 fine',
+      '#5 [2/2] RUN make',
+      '#5 0.2 no rule',
+      '#6 CANCELED',
+      '#5 ERROR: process "make" failed',
+    ];
+    cluster.before('prepareArchive', () => Promise.reject(new AgentError('buildFailed', 'The build failed.', lines)));
+    const { prompt } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), answering('Deploy', ASK));
+    assert.deepEqual(prompt.match(/^#\d /gm), ['#5 ', '#5 ', '#5 ']);
+  });
+
+  it("shows ordinary words and the app's name, unless a secret is that word", async (t) => {
+    const { computer, promptAfter } = await openEditor(t, { Dockerfile, '.gitignore': '.env' });
+    await computer.deploy('', answering('Deploy'));
+    t.mock.method(
+      computer.core.apps,
+      'readLogs',
+      async () => '2026-01-02T03:04:05Z web.1 v1: /shop/add/ is_admin=True\n',
+    );
+    const promptWith = async (env: string) => {
+      computer.write({ '.env': env });
+      return (await promptAfter(askCodingAgent, undefined)).prompt;
+    };
+    assert.match(await promptWith('DEBUG=True\nDB_NAME=shop\nSTART=/shop'), /v1: \/shop\/add\/ is_admin=True/);
+    assert.match(await promptWith('DB_PASSWORD=shop\nKEY=True'), /v1: \/\[hidden\]\/add\/ is_admin=\[hidden\]/);
+  });
+
+  it('says in a sentence what a plan leaves out', async (t) => {
+    const { promptAfter } = await openEditor(t, {
+      ...fileWith({}),
+      'package.json': JSON.stringify({ scripts: { start: 'node server.js' }, dependencies: { pg: '8' } }),
+      'server.js': 'new Pool({ connectionString: process.env.DATABASE_URL })',
+    });
+    assert.match((await promptAfter(askCodingAgent, undefined)).prompt, /A plan leaves this out: Migrations, because/);
+  });
+});
+
+describe('The tools', () => {
+  it("begin an app's status with its address, and mark the lines of a failed attempt", async (t) => {
+    const { computer, useTool } = await openEditor(t, { Dockerfile });
+    await computer.deploy('', answering('Deploy'));
+    const log = `2020-01-02T03:04:05Z web.1 v1: crashed\n${new Date().toISOString()} web.1 v1: ready\n`;
+    t.mock.method(computer.core.apps, 'readLogs', async () => log);
+    assert.match((await useTool('deis_status')).text, />\nAddress: http:\/\/shop\./);
+    assert.match((await useTool('deis_logs')).text, /web\.1 \(failed attempt\) v1: crashed\n.*web\.1 v1: ready/);
+  });
+
+  for (const relations of ['0', '3'])
+    it(`ask for an earlier secret only if the database has tables: it has ${relations}`, async (t) => {
+      const site = { database: true, env: { SECRET_KEY: { generate: true } } };
+      const { cluster, computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith(site) });
+      await computer.core.apps.create(CLUSTER, 'shop', CONTEXT);
+      const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
+      await cluster.onAgent(() => updateApp('shop', (old) => ({ ...old, database: { url } })));
+      computer.core.measured = { isEmpty: true }; // A restore may have come since.
+      for (const node of cluster.nodes.nodes) node.program = { output: relations, code: 0 };
+      const { text } = await useTool('deis_deploy', {}, answering());
+      assert.match(text, relations === '0' ? /is running/ : /no value for SECRET_KEY.*An empty answer generates/);
+    });
+});

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { GUIDE_STEPS } from '../core/model/cluster/guideSteps';
 import { ClusterError, isCancelled, leavesReleaseCommand, type Remedy } from '../core/model/errors';
 import type { Log } from '../core/ports/host';
 import { showError, showWarning } from './dialogs';
@@ -82,7 +83,10 @@ export async function reportError(
   const message = known?.message ?? 'An unexpected error occurred. See the log for details.';
   const all = new Set<Remedy>([known?.remedy ?? 'showLog', ...others, 'showLog']);
   const remedies = [...all].slice(0, MAX_BUTTONS);
-  const chosen = await showError(message, ...remedies.map((each) => REMEDIES[each].title));
+  // VS Code keeps an error with buttons on the screen, where this one would outlast the missing step. A warning hides by itself.
+  const lacksStep =
+    known?.code === 'invalidInput' && Object.values(GUIDE_STEPS).some((step) => step.remedy === known.remedy);
+  const chosen = await (lacksStep ? showWarning : showError)(message, ...remedies.map((each) => REMEDIES[each].title));
   const remedy = remedies.find((each) => REMEDIES[each].title === chosen);
   if (remedy !== undefined) {
     await runRemedy(remedy, remedy === 'showLog' ? undefined : target);

@@ -53,6 +53,46 @@ export function choose(
   return vscode.window.showQuickPick(items as readonly vscode.QuickPickItem[], { ...options, ignoreFocusOut: true });
 }
 
+/** The item of a list that adds to it. `typed` describes it once it shows the user's text, such as "new app". */
+interface NewItem extends vscode.QuickPickItem {
+  readonly typed: string;
+}
+
+/**
+ * Like `choose`, but a text that is no item's label takes the place of the `NewItem`. Choosing that item resolves with the text, which
+ * may be empty. VS Code sorts it before the labels that only contain the text, so Enter takes no other item by mistake.
+ */
+export async function chooseOrAdd<T extends vscode.QuickPickItem>(
+  items: readonly (T | NewItem)[],
+  { title, placeHolder }: Pick<Options, 'title' | 'placeHolder'>,
+): Promise<T | string | undefined> {
+  const isNew = (item: T | NewItem): item is NewItem => 'typed' in item;
+  const box = vscode.window.createQuickPick<T | NewItem>();
+  Object.assign(box, { title, placeholder: placeHolder, ignoreFocusOut: true, items });
+  try {
+    return await new Promise((resolve) => {
+      box.onDidChangeValue((value) => {
+        const text = value.trim();
+        const isListed = text === '' || items.some(({ label }) => label === text);
+        // The items keep their places, because VS Code reports a choice by its index.
+        box.items = items.map((item) =>
+          isListed || !isNew(item)
+            ? item
+            : { ...item, label: `$(add) ${text}`, description: item.typed, alwaysShow: true },
+        );
+      });
+      box.onDidAccept(() => {
+        const [chosen] = box.selectedItems;
+        if (chosen !== undefined) resolve(isNew(chosen) ? box.value.trim() : chosen);
+      });
+      box.onDidHide(() => resolve(undefined));
+      box.show();
+    });
+  } finally {
+    box.dispose();
+  }
+}
+
 /** Like `choose`, with a check box for each item. */
 export const chooseSeveral = <T extends vscode.QuickPickItem>(
   items: readonly T[],

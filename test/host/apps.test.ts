@@ -18,7 +18,7 @@ import { appsRow } from '../../src/ui/apps/appRows';
 import { otherUnitsRow } from '../../src/ui/admin/platformRows';
 import type { Row } from '../../src/ui/rows/row';
 import { unitSeen } from '../samples';
-import { answerBoxes } from './window';
+import { answerBoxes, choosing } from './window';
 import { DEIS, inFleet } from '../software';
 
 const cluster: ClusterSnapshot = {
@@ -288,21 +288,15 @@ describe('Apps in the window', () => {
   });
 
   it('Set App Configuration offers the names that the app has now, not those that the tree saw last', async () => {
-    const { showQuickPick } = vscode.window;
-    let offered: readonly vscode.QuickPickItem[] = [];
-    const choose = (items: typeof offered): Promise<undefined> => Promise.resolve(void (offered = items));
-    Object.assign(vscode.window, { showQuickPick: choose });
+    const list = choosing();
     apps.current = { ...details, configNames: ['ADDED', 'TOKEN'] };
     try {
       await apps.run('deis.app.setConfig', row('shop'));
     } finally {
-      Object.assign(vscode.window, { showQuickPick });
+      list.restore();
     }
 
-    assert.deepEqual(
-      offered.slice(1).map(({ label }) => label),
-      ['ADDED', 'TOKEN'],
-    );
+    assert.deepEqual(list.lists[0]?.slice(1), ['ADDED', 'TOKEN']);
   });
 
   it('Run Command in App opens a terminal that sends what is typed, and closing it cancels the command', async () => {

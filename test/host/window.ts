@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { answeredList } from '../answeredList';
 
 type Asking = 'showWarningMessage' | 'showInformationMessage' | 'showErrorMessage' | 'showInputBox';
 type Kind = Asking | 'createInputBox';
@@ -113,13 +114,16 @@ export async function tabOpened(title: RegExp): Promise<void> {
 
 /** Chooses the item whose label contains the next text. Returns the labels of each list. */
 export function choosing(...texts: string[]): { lists: string[][]; restore(): void } {
-  const { showQuickPick } = vscode.window;
+  const { showQuickPick, createQuickPick } = vscode.window;
   const lists: string[][] = [];
-  const choose = (items: readonly vscode.QuickPickItem[]): Promise<vscode.QuickPickItem | undefined> => {
+  const choose = (items: readonly vscode.QuickPickItem[]): vscode.QuickPickItem | undefined => {
     lists.push(items.map(({ label }) => label));
     const text = texts.shift() ?? '';
-    return Promise.resolve(items.find(({ label }) => text !== '' && label.includes(text)));
+    return items.find(({ label }) => text !== '' && label.includes(text));
   };
-  Object.assign(vscode.window, { showQuickPick: choose });
-  return { lists, restore: () => Object.assign(vscode.window, { showQuickPick }) };
+  Object.assign(vscode.window, {
+    showQuickPick: (items: readonly vscode.QuickPickItem[]) => Promise.resolve(choose(items)),
+    createQuickPick: () => answeredList(choose),
+  });
+  return { lists, restore: () => Object.assign(vscode.window, { showQuickPick, createQuickPick }) };
 }

@@ -37,6 +37,8 @@ const ReleaseEntry = v.looseObject({
   cron: v.optional(v.array(JobDefinition)),
   /** What its deis.jsonc says, in the current release only. */
   file: v.optional(FileSummarySchema),
+  /** Its variables whose value is empty, in the current release only. */
+  emptyNames: v.optional(v.array(v.string())),
 });
 export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
 

@@ -117,6 +117,8 @@ export const App = v.object({
   /** Newest first. The first is the current one. */
   releases: v.array(Release),
   configNames: v.array(v.string()),
+  /** Those of them whose value is empty. */
+  emptyNames: v.optional(v.array(v.string())),
   /** Names what the app has in place of what its deis.jsonc says. */
   differsFromFile: v.optional(v.array(v.string())),
   /** The kind of change that is under way, such as `deploy`. */

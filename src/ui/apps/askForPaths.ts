@@ -1,5 +1,5 @@
 import { describePaths, pathsProblem, type AppPath } from '../../core/model/apps/appPaths';
-import { choose, showInfo, showInputBox } from '../dialogs';
+import { choose, chooseOrAdd, showInfo, showInputBox } from '../dialogs';
 
 /** Adds, changes or removes one path. Undefined: the user cancelled. */
 export async function askForPaths(
@@ -12,16 +12,17 @@ export async function askForPaths(
     return undefined;
   }
   const title = `Paths of ${app}`;
-  const add = { label: '$(add) Add a path…', prefix: '' };
+  const add = { label: '$(add) Add a path…', typed: 'new path' };
   const items = paths.map((path) => ({ label: describePaths([path]), prefix: path.prefix }));
-  const old = paths.length === 0 ? add : await choose([...items, add], { title });
+  const old = paths.length === 0 ? '' : await chooseOrAdd<(typeof items)[number]>([...items, add], { title });
   if (old === undefined) return undefined;
 
-  const kept = paths.filter(({ prefix }) => prefix !== old.prefix);
+  const value = typeof old === 'string' ? old : old.prefix;
+  const kept = paths.filter(({ prefix }) => prefix !== value);
   const answer = await showInputBox({
     title,
     prompt: 'Enter the path that another app should answer, such as /api. Leave it empty to remove the path.',
-    value: old.prefix,
+    value,
     ignoreFocusOut: true,
     validateInput: (text) => (text.trim() === '' ? undefined : pathsProblem([...kept, { prefix: text.trim(), app }])),
   });

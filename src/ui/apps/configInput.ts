@@ -5,7 +5,7 @@ import { breakLinks } from '../breakLinks';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';
 
-const PROMPT = 'Type a name, or paste NAME=value or several lines of an .env file.';
+const PROMPT = 'Type a name, or paste NAME=value or several lines of an .env file. NAME= sets an empty variable.';
 
 /** An .env file may also have `NAME: value`. */
 const hasValue = (text: string): boolean => /[=:]/.test(text);
@@ -16,6 +16,7 @@ const hasValue = (text: string): boolean => /[=:]/.test(text);
 export async function askForConfigLines(
   rules: AppRules,
   title: string,
+  typed = '',
 ): Promise<string | Readonly<Record<string, string>> | undefined> {
   const box = vscode.window.createInputBox();
   box.title = title;
@@ -41,6 +42,8 @@ export async function askForConfigLines(
         else resolve('name' in answer ? answer.name : answer.values);
       });
       box.onDidHide(() => resolve(undefined));
+      box.value = typed;
+      if (typed !== '') void show(typed);
       box.show();
     });
   } finally {
@@ -63,11 +66,15 @@ function readAnswer(rules: AppRules, text: string): ParsedConfig | { readonly na
   return problem === undefined ? { name } : { problem };
 }
 
-export const askForValue = (rules: AppRules, title: string, name: string): Thenable<string | undefined> =>
-  showInputBox({
+/** Undefined: the user cancelled. The box hides the old value, so an empty answer would erase it unseen. */
+export async function askForValue(rules: AppRules, title: string, name: string): Promise<string | undefined> {
+  const value = await showInputBox({
     title,
     prompt: `Value of ${name}. All processes of the app restart with it.`,
     password: true,
     ignoreFocusOut: true,
-    validateInput: rules.configValueProblem,
+    validateInput: (text) =>
+      text === '' ? 'Enter a value, or press Escape to change nothing.' : rules.configValueProblem(text, name),
   });
+  return value === '' ? undefined : value;
+}

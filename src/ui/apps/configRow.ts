@@ -15,7 +15,7 @@ export function configRow(cluster: ClusterSnapshot, app: string, details: AppDet
   const summary = total === 0 ? 'empty' : count(total, 'value');
   const children = (): Row[] => [
     ...provided.map(([name, meaning]) => providedRow(cluster, app, name, meaning)),
-    ...names.map((name) => configNameRow(cluster, app, name)),
+    ...names.map((name) => configNameRow(cluster, app, name, details?.emptyNames?.includes(name) === true)),
   ];
   return new Row({
     id: `${cluster.id}/app/${app}/config`,
@@ -29,17 +29,17 @@ export function configRow(cluster: ClusterSnapshot, app: string, details: AppDet
   });
 }
 
-function configNameRow(cluster: ClusterSnapshot, app: string, name: string): Row {
+function configNameRow(cluster: ClusterSnapshot, app: string, name: string, isEmpty: boolean): Row {
   const target = appTarget(cluster, { name: app, configName: name });
   return new Row({
     id: `${cluster.id}/app/${app}/config/${name}`,
     label: name,
-    description: '••••••',
+    description: isEmpty ? 'empty' : '••••••',
     icon: new vscode.ThemeIcon('symbol-variable'),
     context: 'appConfigName',
     target,
     tooltip: 'Click to change or remove the value.',
-    screenReaderText: 'Value hidden',
+    ...(!isEmpty && { screenReaderText: 'Value hidden' }),
     command: { command: 'deis.app.setConfig', title: 'Set App Configuration', arguments: [target] },
   });
 }

@@ -2,7 +2,7 @@ import type { AppRules } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, chooseOrAdd, confirm } from '../dialogs';
 import { withProgress } from '../progress';
 import { askForConfigLines, askForValue } from './configInput';
 import { confirmEnvFile } from './confirmEnvFile';
@@ -41,17 +41,21 @@ export function readValues(args: Arguments): Values {
 
 async function askForValues({ core, cluster, app }: FoundApp, given?: string): Promise<Values | undefined> {
   const rules = core.apps.rulesOf(cluster.id);
-  const name = given ?? (await chooseName(await readNames(), app));
-  if (name === undefined) return undefined;
   const title = `Configure ${app} on ${cluster.name}`;
-  if (name === NEW) return await askForNewValues(rules, title);
-  const change = { label: 'Change Value…', isRemoval: false };
-  const remove = { label: `Remove ${name}`, isRemoval: true };
-  const action = await choose([change, remove], { title: `${name} of ${app} on ${cluster.name}` });
+  const chosen = given === undefined ? await chooseName(await readNames(), app) : { label: given };
+  if (typeof chosen !== 'object') return chosen === undefined ? undefined : await askForNewValues(rules, title, chosen);
+  const name = chosen.label;
+  const actions = [
+    { label: 'Change Value…', erasure: undefined },
+    { label: 'Make Empty…', erasure: { value: '', question: `Make ${name} empty in`, button: 'Make Empty' } },
+    { label: `Remove ${name}…`, erasure: { value: null, question: `Remove ${name} from`, button: 'Remove' } },
+  ];
+  const action = await choose(actions, { title: `${name} of ${app} on ${cluster.name}` });
   if (action === undefined) return undefined;
-  if (action.isRemoval) return { [name]: null };
-  const value = await askForValue(rules, title, name);
-  return value === undefined ? undefined : { [name]: value };
+  if (action.erasure === undefined) return await askForOne(rules, title, name);
+  const { value, question, button } = action.erasure;
+  const detail = 'All processes of the app restart without its value. A rollback to an earlier release brings it back.';
+  return (await confirm(`${question} ${app} on ${cluster.name}?`, detail, button)) ? { [name]: value } : undefined;
 
   /** Reads the names again, because another program may have added some since the tree was refreshed. */
   async function readNames(): Promise<readonly string[]> {
@@ -62,22 +66,23 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
   }
 }
 
-/** No variable can have this name. */
-const NEW = '+';
-
-/** Without existing values there is nothing to choose. */
-async function chooseName(names: readonly string[], app: string): Promise<string | undefined> {
-  if (names.length === 0) return NEW;
+/** A text is the beginning of new variables. Without existing ones there is nothing to choose. */
+async function chooseName(names: readonly string[], app: string): Promise<{ label: string } | string | undefined> {
+  if (names.length === 0) return '';
   const items = [
-    { label: '$(add) New Values…', name: NEW },
-    ...names.map((name) => ({ label: name, description: 'change or remove', name })),
+    { label: '$(add) New Values…', typed: 'new variable' },
+    ...names.map((label) => ({ label, description: 'change or remove' })),
   ];
-  return (await choose(items, { title: `Configuration of ${app}` }))?.name;
+  return await chooseOrAdd<{ label: string }>(items, { title: `Configuration of ${app}` });
 }
 
-async function askForNewValues(rules: AppRules, title: string): Promise<Values | undefined> {
-  const answer = await askForConfigLines(rules, title);
-  if (answer === undefined || typeof answer !== 'string') return answer;
-  const value = await askForValue(rules, title, answer);
-  return value === undefined ? undefined : { [answer]: value };
+async function askForOne(rules: AppRules, title: string, name: string): Promise<Values | undefined> {
+  const value = await askForValue(rules, title, name);
+  return value === undefined ? undefined : { [name]: value };
+}
+
+async function askForNewValues(rules: AppRules, title: string, typed: string): Promise<Values | undefined> {
+  const isName = typed !== '' && rules.configKeyProblem(typed) === undefined;
+  const answer = isName ? typed : await askForConfigLines(rules, title, typed);
+  return typeof answer === 'string' ? await askForOne(rules, title, answer) : answer;
 }

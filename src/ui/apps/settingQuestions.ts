@@ -12,7 +12,7 @@ import {
   type StickyMode,
 } from '../../core/model/apps/appSettings';
 import { internalAddress } from '../../core/model/cluster/names';
-import { choose, showInfo, showInputBox } from '../dialogs';
+import { choose, chooseOrAdd, showInfo, showInputBox } from '../dialogs';
 import { askForPaths } from './askForPaths';
 
 export interface SettingsOfApp {
@@ -118,9 +118,10 @@ const SETTING_QUESTIONS: {
 
   async commands({ app, settings: { commands } }) {
     const title = `Commands of ${app}`;
-    const items = [...commands.map((label) => ({ label, line: label })), { label: '$(add) Add a command…', line: '' }];
-    const old = commands.length === 0 ? '' : (await choose(items, { title }))?.line;
-    if (old === undefined) return undefined;
+    const items = [...commands.map((label) => ({ label })), { label: '$(add) Add a command…', typed: 'new command' }];
+    const chosen = commands.length === 0 ? '' : await chooseOrAdd<{ label: string }>(items, { title });
+    if (chosen === undefined) return undefined;
+    const old = typeof chosen === 'string' ? chosen : chosen.label;
     const prompt = 'Enter TYPE: COMMAND, such as worker: node jobs.js. Leave it empty to remove the command.';
     const line = (await showInputBox({ title, prompt, value: old, ignoreFocusOut: true }))?.trim();
     return line === undefined ? undefined : [...commands.filter((each) => each !== old), line].filter(Boolean);

@@ -21,6 +21,8 @@ import { askForWay, isEmpty, wayOf, type FolderWay, type Way } from './ways';
 /** A deploy that a user has started. */
 export interface UserDeploy {
   readonly request: DeployRequest;
+  /** The name that the user has typed for a cluster that is still to be created. */
+  readonly prefix?: string | undefined;
   /** For a request without an app. Undefined: cancelled. */
   readonly nameApp?: (source: DeploySource) => Promise<string | undefined>;
   /** Whether this app becomes the target of the folder's one-click deploy, because it has none, or that is gone. */
@@ -49,7 +51,8 @@ export async function askForRequest(
   const given = call.resource && (await wayOf(services, call.resource));
   const chosen = await chooseCluster(services, call, { last: asksWhere ? undefined : given?.last, asksWhere });
   if (chosen === undefined) return undefined;
-  const existing = chosen === 'new' ? undefined : chosen;
+  const existing = 'id' in chosen ? chosen : undefined;
+  const prefix = 'id' in chosen ? undefined : chosen.prefix;
   const ofRow = call.target?.app?.name;
   const { apps, canPush } =
     existing === undefined ? { apps: [], canPush: false } : await readCluster(services, existing, given);
@@ -69,14 +72,15 @@ export async function askForRequest(
   ) {
     const needsApp = way.kind === 'bare' && ofRow === undefined && (await isEmpty(way.folder));
     if (needsApp && !(await offerGuestbook(services, way.folder))) return undefined;
-    return withPlan(services, existing, core.plans.rules, way, naming);
+    return { ...withPlan(services, existing, core.plans.rules, way, naming), prefix };
   }
   // Before a cluster is created for a folder that can't be deployed.
   if (way.kind === 'bare') way = await offerDockerfile(services, way.folder, canPush);
   if (way === undefined) return undefined;
 
   const cluster =
-    existing ?? (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder)));
+    existing ??
+    (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder), { prefix }));
   if (cluster === undefined) return undefined;
   const rules = core.apps.rulesOf(cluster.id);
   const source = await askForSource(services, rules, way, asksWhere);

@@ -4,7 +4,7 @@ import type { AppRules } from '../../core/model/apps/appRules';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import type { DeploySource, FolderSource, RegistryLogin } from '../../core/ports/apps';
-import { askForAppName } from '../apps/askForAppName';
+import { chooseOrNameApp } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
 import { choose, showInputBox } from '../dialogs';
 import { saveEditors } from '../localFiles';
@@ -133,26 +133,16 @@ interface AppQuestion {
 
 export async function askForApp({ rules, cluster, apps, suggested, gone }: AppQuestion): Promise<string | undefined> {
   const note = gone === undefined ? undefined : `${gone} no longer exists on ${cluster.name}`;
-  const isNew = 'new';
-  if (apps.length > 0) {
-    const items = [
-      // The app of an earlier deploy is first.
-      ...[...apps]
-        .sort((a, b) => Number(b === suggested) - Number(a === suggested) || (a < b ? -1 : 1))
-        .map((name) => ({ label: name, description: 'new release' })),
-      { label: '$(add) New app…', kindOf: isNew },
-    ];
-    if (!apps.includes(suggested)) items.unshift(...items.splice(-1));
-    const chosen = await choose(items, { title: 'As which app?', placeHolder: note ?? `App on ${cluster.name}` });
-    if (chosen === undefined) return undefined;
-    if (!('kindOf' in chosen)) return chosen.label;
-  }
-  return await askForAppName({
-    rules,
-    title: note === undefined ? `New App on ${cluster.name}` : `New App: ${note}`,
-    value: freeName(suggested, apps),
-    taken: apps,
-  });
+  const question = { title: 'As which app?', placeHolder: note ?? `App on ${cluster.name}` };
+  return await chooseOrNameApp(
+    { ...question, description: 'new release', suggested },
+    {
+      rules,
+      title: note === undefined ? `New App on ${cluster.name}` : `New App: ${note}`,
+      value: freeName(suggested, apps),
+      taken: apps,
+    },
+  );
 }
 
 function freeName(name: string, apps: readonly string[]): string {

@@ -3,10 +3,12 @@ import { nextStepOf } from '../../core/model/cluster/guideSteps';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isPlatformInstalled } from '../../core/model/cluster/units';
 import { DEFAULT_VENDOR } from '../../core/model/machines/providers';
+import { checkPrefix } from '../../core/preflight/specRules';
 import type { Services } from '../calls/services';
+import type { Start } from '../setup/askForSpec';
 import { createForUser } from '../setup/createCluster';
 import type { Hosting } from '../setup/places';
-import { choose } from '../dialogs';
+import { choose, chooseOrAdd, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { clusterItem, resolveTarget, Target, type Call } from '../target';
 import type { LastDeploy } from '../apps/lastDeploys';
@@ -30,12 +32,27 @@ export async function findCluster({ operator }: Services, call: Call): Promise<C
   return found?.cluster;
 }
 
-/** Takes the cluster of the last deploy without a question. `new`: one has to be created. Undefined: cancelled. */
+/** A cluster that has to be created. `prefix` is its name, if the user has typed one. */
+interface NewCluster {
+  readonly prefix?: string;
+}
+
+const nameProblem = (text: string): string | undefined => checkPrefix({ prefix: text.trim() })[0]?.message;
+
+/** Undefined: cancelled. */
+async function nameCluster(typed: string): Promise<NewCluster | undefined> {
+  if (typed === '') return {};
+  const options = { title: 'Name of the New Cluster', value: typed, ignoreFocusOut: true, validateInput: nameProblem };
+  const name = nameProblem(typed) === undefined ? typed : await showInputBox(options);
+  return name === undefined ? undefined : { prefix: name.trim() };
+}
+
+/** Takes the cluster of the last deploy without a question. Undefined: cancelled. */
 export async function chooseCluster(
   services: Services,
   call: Extract<Call, { by: 'user' }>,
   { last, asksWhere }: { readonly last: LastDeploy | undefined; readonly asksWhere: boolean },
-): Promise<ClusterSnapshot | 'new' | undefined> {
+): Promise<ClusterSnapshot | NewCluster | undefined> {
   const { operator } = services;
   const core = await operator.get();
   if (call.target !== undefined) return await findCluster(services, call);
@@ -44,16 +61,19 @@ export async function chooseCluster(
   // Another window may have created it.
   if (usable().length === 0 || (last !== undefined && findLast() === undefined))
     await withProgress('Checking the clusters', () => core.refresh());
-  if (usable().length === 0) return 'new';
+  if (usable().length === 0) return {};
   let cluster = findLast();
   if (asksWhere || (last !== undefined && cluster === undefined)) {
     const items = [
       ...usable().map((each) => ({ ...clusterItem(each), cluster: each })),
-      { label: '$(add) A new cluster…', cluster: undefined },
+      { label: '$(add) A new cluster…', typed: 'new cluster' },
     ];
     const placeHolder = last === undefined ? 'Cluster' : `The cluster of ${last.app} no longer exists`;
-    const chosen = await choose(items, { title: QUESTION, placeHolder });
-    if (chosen?.cluster === undefined) return chosen && 'new';
+    const chosen = await chooseOrAdd<{ label: string; cluster: ClusterSnapshot }>(items, {
+      title: QUESTION,
+      placeHolder,
+    });
+    if (typeof chosen !== 'object') return chosen === undefined ? undefined : await nameCluster(chosen);
     ({ cluster } = chosen);
   }
   if (cluster !== undefined) call.target = new Target(cluster.id);
@@ -64,7 +84,7 @@ export async function chooseCluster(
 export async function offerCluster(
   services: Services,
   name: string,
-  nodeMb?: number,
+  wanted: Pick<Start, 'nodeMb' | 'prefix'> = {},
 ): Promise<ClusterSnapshot | undefined> {
   const { clusters } = await services.operator.get();
   const problem = await withProgress('Checking Docker', ({ signal }) =>
@@ -95,5 +115,5 @@ export async function offerCluster(
     title: `Create a cluster for ${name}?`,
     placeHolder: 'The deploy continues when the cluster is ready',
   });
-  return chosen && (await createForUser(services, { ...chosen.start, nodeMb, goesOn: true }));
+  return chosen && (await createForUser(services, { ...chosen.start, ...wanted, goesOn: true }));
 }

@@ -6,7 +6,7 @@ import { suggestAppName } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
-import { askForAppName } from '../apps/askForAppName';
+import { chooseOrNameApp } from '../apps/askForAppName';
 import { requireTrust } from '../deploy/deployArguments';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
@@ -115,12 +115,11 @@ async function askForApp(
   const rules = core.apps.rulesOf(id);
   const suggested = suggestAppName(rules, folderName) ?? 'app';
   const apps = await withProgress(`Reading the apps of ${name}`, ({ signal }) => core.apps.list(id, signal));
-  const taken = apps.map((app) => app.id).sort((a, b) => Number(b === suggested) - Number(a === suggested));
-  const isNew = '$(add) New app…';
-  const items = taken.includes(suggested) ? [...taken, isNew] : [isNew, ...taken];
-  const chosen = taken.length === 0 ? isNew : await choose(items, { title: 'Which app should a push deploy?' });
-  if (chosen !== isNew) return chosen;
-  return await askForAppName({ rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken });
+  const taken = apps.map((app) => app.id);
+  return await chooseOrNameApp(
+    { title: 'Which app should a push deploy?', suggested },
+    { rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken },
+  );
 }
 
 async function showNextStep(

@@ -24,6 +24,8 @@ export interface Start {
   readonly skipsList?: boolean;
   /** On Docker Swarm, the suggested size has at least this much memory. */
   readonly nodeMb?: number | undefined;
+  /** The cluster's name. Absent: a free one is suggested. */
+  readonly prefix?: string | undefined;
   /** The caller goes on to deploy an app, so Step by step is not offered. */
   readonly needsPlatform?: boolean | undefined;
 }
@@ -31,10 +33,22 @@ export interface Start {
 /** Asks where, for the platform, and then shows the other answers as one list. Enter accepts the guide's answers. */
 export async function askForSpec(
   operator: Operator,
-  { place, preferred = { provider: 'practice' }, skipsList = false, nodeMb = 0, needsPlatform = false }: Start = {},
+  {
+    place,
+    preferred = { provider: 'practice' },
+    skipsList = false,
+    nodeMb = 0,
+    needsPlatform = false,
+    prefix,
+  }: Start = {},
 ): Promise<Answers | undefined> {
   let site = await askForPlace(operator, place ?? preferred, preferred, place !== undefined);
-  const state: ListState = { changes: {}, nodeMb, needsPlatform, isSkipped: skipsList && site?.place === place };
+  const state: ListState = {
+    changes: { prefix },
+    nodeMb,
+    needsPlatform,
+    isSkipped: skipsList && site?.place === place,
+  };
   while (site !== undefined) {
     const answers = await askForEntries(operator, site, state);
     if (answers !== 'back') return answers?.value;

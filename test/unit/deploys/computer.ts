@@ -28,6 +28,7 @@ import { rollBack } from '../../../src/ui/apps/rollBack';
 import type { Command, Services } from '../../../src/ui/calls/services';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { readCall, Target } from '../../../src/ui/target';
+import { answeredList } from '../../answeredList';
 import { DOMAIN, GIT_KEY, type MemoryCluster } from './memoryCluster';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 
@@ -354,6 +355,11 @@ export class Computer {
       showErrorMessage: message('error'),
       showInputBox: async ({ title = '', prompt = '' }) =>
         this.#show({ kind: 'input', text: `${title} ${prompt}`, choices: [] }),
+      createQuickPick: () =>
+        answeredList((items, title) => {
+          const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
+          return items.find(({ label }) => label === answer) ?? answer;
+        }),
       showQuickPick: async (items: vscode.QuickPickItem[], { title = '', canPickMany = false }) => {
         const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
         const chosen = items.find(({ label }) => label === answer);

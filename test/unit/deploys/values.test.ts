@@ -6,7 +6,12 @@ import { askForLogin } from '../../../src/ui/deploy/askForSource';
 import { offeringBuildValues } from '../../../src/ui/deploy/deploySettings';
 import { offerNewAddresses } from '../../../src/ui/calls/newAddresses';
 import type { Command } from '../../../src/ui/calls/services';
-import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
+import { setConfig } from '../../../src/ui/apps/setConfig';
+import { configRow } from '../../../src/ui/apps/configRow';
+import { askForApp } from '../../../src/ui/deploy/askForSource';
+import { chooseCluster } from '../../../src/ui/deploy/deployCluster';
+import { Target } from '../../../src/ui/target';
+import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files, type User } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 async function deployed(t: TestContext, files: Files = {}): Promise<Computer> {
@@ -18,7 +23,60 @@ async function deployed(t: TestContext, files: Files = {}): Promise<Computer> {
   return computer;
 }
 
+/** Types each text into the next list or box, and presses Enter. */
+const typing =
+  (...texts: string[]): User =>
+  () =>
+    texts.shift();
+
+const SHOP = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
+
+describe('A list that offers a new item', () => {
+  it('takes a typed name for a new app or cluster, even if it begins an existing one', async (t) => {
+    const computer = await deployed(t);
+    const results: unknown[] = [];
+    const askApp: Command = async ({ operator }) => {
+      const cluster = operator.find(CLUSTER) ?? assert.fail();
+      const { rules } = computer.core.plans;
+      results.push(await askForApp({ rules, cluster, apps: ['shop-api', 'shop'], suggested: 'shop', gone: undefined }));
+    };
+    for (const texts of [['staging'], ['shop-a'], ['shop'], ['No Name', 'fixed']])
+      await computer.run(askApp, undefined, typing(...texts));
+    const askCluster: Command = async (services) =>
+      results.push(await chooseCluster(services, { by: 'user' }, { last: undefined, asksWhere: true }));
+    await computer.run(askCluster, undefined, typing('second'));
+    assert.deepEqual(results, ['staging', 'shop-a', 'shop', 'fixed', { prefix: 'second' }]);
+  });
+
+  it('takes a typed name for a new variable', async (t) => {
+    const computer = await deployed(t);
+    await computer.setConfig('shop', { MAIL_KEY: 'kept' });
+    await computer.run(setConfig, SHOP, typing('MAIL', 'on'));
+    assert.deepEqual(await computer.readConfig('shop'), { MAIL_KEY: 'kept', MAIL: 'on' });
+  });
+});
+
 describe('The values of an app', () => {
+  it('are erased only by a choice of their own that is confirmed, and the row of an empty one says so', async (t) => {
+    const computer = await deployed(t);
+    const both = { KEY: 'secret', OTHER: 'secret' };
+    await computer.setConfig('shop', both);
+    const after = async (...answers: string[]) => {
+      await computer.run(setConfig, SHOP, answering('KEY', ...answers));
+      return await computer.readConfig('shop');
+    };
+    for (const answers of [['Change', ''], ['Make Empty'], ['Remove']]) assert.deepEqual(await after(...answers), both);
+
+    assert.deepEqual(await after('Make Empty', 'Make Empty'), { ...both, KEY: '' });
+    const details = await computer.core.apps.readDetails(CLUSTER, 'shop', CONTEXT.signal);
+    const listRows: Command = async ({ operator }) => {
+      const rows = configRow(operator.find(CLUSTER) ?? assert.fail(), 'shop', details).facts.children?.() ?? [];
+      assert.deepEqual(rows.map(({ facts }) => facts.description).slice(-2), ['empty', '••••••']);
+    };
+    await computer.run(listRows, undefined, answering());
+    assert.deepEqual(await after('Remove', 'Remove'), { OTHER: 'secret' });
+  });
+
   it('are named by a rollback that brings a replaced one back', async (t) => {
     const computer = await deployed(t);
     for (const MAIL_KEY of ['leaked', 'new']) await computer.setConfig('shop', { MAIL_KEY });

@@ -13,6 +13,7 @@ import { AgentError } from '../../errors';
 import { imageCheck } from '../../health/checkSpec';
 import type { Source } from '../../deploy/builder';
 import { tagOf } from '../../deploy/registry';
+import { findEmptyNames } from '../../../core/model/cluster/apps';
 import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../../protocol/rules';
 import { scaleWithoutPause } from './pause';
 import { lastPushOf, pushOfImage } from './pushedCommits';
@@ -122,11 +123,12 @@ export function withRelease(
     commit: build?.commit,
     cron: build?.cron,
     file: summarizeFile(build?.record, config),
+    ...findEmptyNames(config),
   };
-  const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined, file: undefined }))].slice(
-    0,
-    LIMITS.keptReleases,
-  );
+  const releases = [
+    added,
+    ...app.releases.map((release) => ({ ...release, cron: undefined, file: undefined, emptyNames: undefined })),
+  ].slice(0, LIMITS.keptReleases);
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
   const counts = { ...app.formerScale, ...app.scale };
   const scale = scaleFor(counts, Object.keys(build?.commands ?? {}));

@@ -70,6 +70,12 @@ export interface AppRelease {
 /** A null removes the value. */
 export type ConfigChanges = Readonly<Record<string, string | null>>;
 
+/** For `AppDetails`, which leave the list out if no variable is empty. */
+export function findEmptyNames(config: Readonly<Record<string, unknown>>): { emptyNames?: string[] } {
+  const emptyNames = Object.keys(config).filter((name) => config[name] === '');
+  return emptyNames.length === 0 ? {} : { emptyNames };
+}
+
 /** The parts of an app that the tree shows when its row is open. */
 export interface AppDetails {
   readonly processes: readonly AppProcess[];
@@ -82,6 +88,8 @@ export interface AppDetails {
   readonly certificates?: readonly Certificate[];
   /** Names only: the values may be secrets. */
   readonly configNames: readonly string[];
+  /** Those of them whose value is empty. Absent: none, or an agent before version 11 has made the release. */
+  readonly emptyNames?: readonly string[];
   /** Absent on a platform without app settings. */
   readonly settings?: AppSettings;
   readonly modes?: AppModes;

@@ -1,4 +1,4 @@
-import type { AppDetails, AppRelease } from '../../../core/model/cluster/apps';
+import { findEmptyNames, type AppDetails, type AppRelease } from '../../../core/model/cluster/apps';
 import { SECOND } from '../../../core/model/measures';
 import type { Clock } from '../../../core/ports/host';
 import type { Controller } from '../clients/controllerApi';
@@ -25,6 +25,7 @@ export async function readDetails(controller: Controller, app: string, clock: Cl
     withImage,
     domains: [...domains].sort(compare),
     configNames: Object.keys(config).sort(compare),
+    ...findEmptyNames(config),
   };
 }
 

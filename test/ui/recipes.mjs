@@ -269,7 +269,7 @@ export async function chooseFromContextMenu(page, row, item, opened) {
 export const questionForLostRow = (page) =>
   quickInput(page)
     .locator('.quick-input-title:visible') // VS Code keeps the text of a closed question.
-    .filter({ hasText: 'which row did you click?' });
+    .filter({ hasText: 'Which row did you click' });
 
 /** Waits for the notification whose message contains `text`; click its buttons through `notificationButton`. */
 export async function notification(page, text, timeout = MAX_WAIT_MS) {

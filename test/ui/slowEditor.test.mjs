@@ -6,12 +6,12 @@ import { launchWithCluster } from './standInWindow.mjs';
 
 /** Runs in the page. Delays its messages to the extension. After `holdAtTopRows`, they wait from the next request for the top rows. */
 function delayMessages(ms) {
-  const { send } = WebSocket.prototype;
+  const { send } = window.WebSocket.prototype;
   let sent = Promise.resolve();
   let held;
   window.holdAtTopRows = () => new Promise((resolve) => (held = resolve));
-  WebSocket.prototype.send = function (data) {
-    const text = new TextDecoder().decode(data);
+  window.WebSocket.prototype.send = function (data) {
+    const text = new window.TextDecoder().decode(data);
     const isHeld = held !== undefined && text.includes('$getChildren') && !text.includes('"1/');
     const due = new Promise((resolve) => (isHeld ? (window.release = resolve) : setTimeout(resolve, ms)));
     if (isHeld) held = void held();
@@ -52,7 +52,7 @@ it('The tree in a slow editor', { timeout: 900_000 }, async (t) => {
     await isHeld;
     await ui.chooseFromContextMenu(page, row('deis-2'), 'Power off node');
     await page.evaluate(() => globalThis.release());
-    await ui.question(page, 'Power off node: which row did you click?');
+    await ui.question(page, 'Which row did you click for "Power off node"?');
 
     assert.deepEqual(await ui.pickLabels(page), ['one-1', 'deis-1', 'deis-2', 'deis-3', 'two-1']);
     assert.equal(await page.locator('.quick-input-list .monaco-list-row.focused').count(), 0);

@@ -18,7 +18,7 @@ export const hasLostRow = (services: Services, id: string, args: readonly unknow
 /** Asks even if there is one choice, because the clicked row may be gone. Undefined: cancelled. */
 export async function askForLostRow(services: Services, id: string): Promise<Targeted | undefined> {
   const contributions = contributionsOf(services);
-  const title = contributions.commands.find(({ command }) => command === id)?.title.replace('…', '') ?? id;
+  const title = contributions.commands.find(({ command }) => command === id)?.title ?? id;
   const items = services.tree
     .shownRows()
     .filter(({ row }) => isOnRow(contributions, id, row.facts.context ?? ''))
@@ -28,11 +28,11 @@ export async function askForLostRow(services: Services, id: string): Promise<Tar
       row,
     }));
   if (items.length === 0) {
-    void showInfo(`The row has changed since you clicked it, so ${title} did not run.`);
+    void showInfo(`The row has changed since you clicked it, so "${title}" did not run.`);
     return undefined;
   }
   const list = vscode.window.createQuickPick<(typeof items)[number]>();
-  list.title = `${title}: which row did you click?`;
+  list.title = `Which row did you click for "${title}"?`;
   list.placeholder = 'VS Code was redrawing the tree, and did not pass the row on';
   list.ignoreFocusOut = true;
   list.matchOnDescription = true;

@@ -60,7 +60,10 @@ export class Redraws implements vscode.Disposable {
       if (this.#waiting !== undefined) this.request();
     };
     this.#running = { marker, end };
-    if (changes !== 'all' && changes.length === 0) return end();
+    if (changes !== 'all' && changes.length === 0) {
+      end();
+      return;
+    }
     this.#changed.fire(changes === 'all' ? undefined : changes);
     // An editor that gives up without asking must not stop the tree.
     this.reveal(marker).then(end, end);

@@ -1,5 +1,6 @@
 import type { Diagnosis } from '../core/deploy/diagnosis/rule';
 import type { ErrorCode, AgentEvent } from '../protocol';
+import { describeRefusals, type Entrance, type Refusal } from '../core/model/gate';
 
 /** A failure whose message is written for the user. */
 export class AgentError extends Error {
@@ -21,6 +22,17 @@ export class AgentError extends Error {
   }
 }
 
+/** The gate has stopped a change. Each entrance adds how to lift that. */
+export class Refused extends AgentError {
+  constructor(readonly refusals: readonly Refusal[]) {
+    super('invalidInput', refusals.map(({ text }) => text).join(' '));
+  }
+}
+
+/** For a push and the terminal, which print the message. */
+export const wordedFor = (entrance: Entrance, error: unknown): unknown =>
+  error instanceof Refused ? error.withMessage(describeRefusals(error.refusals, entrance)) : error;
+
 export const hasCode = (error: unknown, code: ErrorCode): boolean => error instanceof AgentError && error.code === code;
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
@@ -36,5 +48,6 @@ export function errorEvent(error: unknown): AgentEvent {
     ...(lines && { lines: [...lines] }),
     ...(hasNoPort && { hasNoPort }),
     ...(diagnosis && { diagnosis }),
+    ...(error instanceof Refused && { refusals: error.refusals }),
   };
 }

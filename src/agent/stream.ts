@@ -1,5 +1,6 @@
 import { LastLines } from '../core/deploy/diagnosis/lastLines';
 import type { AgentEvent, OutputName } from '../protocol';
+import type { Consent } from '../core/model/gate';
 
 /** A request as its handler sees it: the client's connection, over which the handler sends progress. */
 export interface Stream {
@@ -9,6 +10,8 @@ export interface Stream {
   readonly body: AsyncIterable<Buffer>;
   /** Who has sent the request, in the sender's own words. */
   readonly by?: string | undefined;
+  /** What the sender has agreed to. Absent: nothing. */
+  readonly consent?: Consent | undefined;
   readonly send: (event: AgentEvent) => void;
   /** Resolves when the client has caught up. Work with endless output waits for it. */
   readonly drained: () => Promise<void>;

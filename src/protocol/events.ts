@@ -1,5 +1,6 @@
 /** What the agent sends back: progress, and finally a result or an error. */
 import * as v from 'valibot';
+import { Refusals, RuleCode } from './gate';
 
 export const ERROR_CODES = [
   'invalidInput',
@@ -75,7 +76,12 @@ export const AgentEvent = v.variant('event', [
   v.object({ event: v.literal('output'), text: v.string() }),
   /** Data for a terminal, as it is. The extension never gets this event. */
   v.object({ event: v.literal('bytes'), to: OutputName, bytes: v.instance(Uint8Array<ArrayBufferLike>) }),
-  v.object({ event: v.literal('warning'), text: v.string() }),
+  /** `gate` is present if a rule of the gate warns. */
+  v.object({
+    event: v.literal('warning'),
+    text: v.string(),
+    gate: v.optional(v.object({ code: RuleCode, app: v.string() })),
+  }),
   /** The events that follow are about this app. The apps before it are released. */
   v.object({ event: v.literal('app'), app: v.string() }),
   /** `FoundLine` explains `broughtBy`. */
@@ -92,6 +98,8 @@ export const AgentEvent = v.variant('event', [
     lines: v.optional(v.array(v.string())),
     /** A new web process has kept running, but has opened no port. */
     hasNoPort: v.optional(v.boolean()),
+    /** The gate has refused the change. With consent, the same request can be sent again. */
+    refusals: v.optional(Refusals),
     /** Present if `lines` no longer show the cause, because the app's values are hidden in them. An unknown kind is ignored. */
     diagnosis: v.optional(v.fallback(v.optional(Diagnosis), undefined)),
   }),

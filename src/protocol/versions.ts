@@ -1,11 +1,11 @@
 /** Which agents and extensions work together. A feature is implemented once, and an agent that is too old for it must be updated. */
 
 /** Raise this number with every released change of the agent. */
-export const VERSION = 10;
+export const VERSION = 11;
 /** The floor: every member needs this version, except for `FROZEN`. It stays below `VERSION`, so that a node that is down during an update blocks nothing. */
 export const OLDEST_AGENT = 9;
 /** The oldest extension that the agent serves in full. `status` is served to all. */
-export const OLDEST_CLIENT = 10;
+export const OLDEST_CLIENT = 11;
 /** The oldest extension that may send `FROZEN`. Earlier ones would change nodes without regard for the database, Redis or the roster. */
 export const OLDEST_FROZEN_CLIENT = 3;
 

@@ -1,9 +1,10 @@
 import path from 'node:path';
 import { invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
+import { consentOf, DISMISS_OPTION, optionsOf, type Consent } from '../core/model/gate';
 
-/** Every command accepts it, because many replace processes or take nodes down on the way. */
-const ERASE_DATA = 'eraseData';
+/** Every command accepts them, because many change an app or take nodes down on the way. */
+const OF_CONSENT = [...optionsOf('api'), DISMISS_OPTION];
 
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
@@ -13,7 +14,7 @@ export class Arguments {
 
   /** Rejects unknown names: a misspelled argument would silently use its default. */
   allow(...names: string[]): this {
-    const unknown = Object.keys(this.values).filter((name) => !names.includes(name) && name !== ERASE_DATA);
+    const unknown = Object.keys(this.values).filter((name) => !names.includes(name) && !OF_CONSENT.includes(name));
     if (unknown.length > 0) {
       throw invalidInput(`Unknown argument ${joinNames(unknown)}. Valid arguments: ${names.join(', ') || 'none'}.`);
     }
@@ -97,9 +98,10 @@ export class Arguments {
     }
   }
 
-  /** Whether the command may erase the data that processes are known to have on their disks. */
-  erasesData(): boolean {
-    return this.boolean(ERASE_DATA, false);
+  /** What the caller allows the gate. */
+  consent(): Consent {
+    const dismiss = this.has(DISMISS_OPTION) ? [this.string(DISMISS_OPTION)] : [];
+    return consentOf('api', (name) => this.boolean(name, false), dismiss);
   }
 
   #describeActual(value: unknown): string {

@@ -26,5 +26,5 @@ export function addPlanned(
     by === 'user' ? userQuestions({} as never, core, {} as never) : programQuestions(core.databases, display);
   const flow = { ...core, display, questions } as unknown as Flow;
   const stores = [{ ...step, app }];
-  return addStores(flow, { request: { cluster }, stores } as never, { mayErase: async () => true } as never, []);
+  return addStores(flow, { request: { cluster }, stores } as never, {} as never, []);
 }

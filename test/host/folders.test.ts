@@ -15,7 +15,7 @@ import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { addPlanned } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
-import { lossOf } from '../../src/core/model/cluster/diskLoss';
+import { passGate } from './fakeGate';
 import type { OperationContext } from '../../src/core/model/cluster/requests';
 
 const clusterOn = (provider: string) =>
@@ -49,9 +49,8 @@ describe('The commands for shared folders', () => {
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
   const folders = {
-    async add(_id: string, { path, storage, inherit }: FolderRequest, { mayErase }: OperationContext) {
-      const loss = lossOf('shop', 'restart', cluster.appWarnings ?? []);
-      if (loss !== undefined && (await mayErase?.(loss)) === false) throw new vscode.CancellationError();
+    async add(_id: string, { path, storage, inherit }: FolderRequest, { approver }: OperationContext) {
+      await passGate(approver, 'shop', cluster.appWarnings ?? []);
       if (existing !== undefined && !inherit) return { existing, warnings: [] };
       done.push([path, storage]);
       return { warnings: [] };

@@ -54,12 +54,12 @@ describe('The tools for coding agents on a cluster', () => {
   let clusters: object[];
   let releases: { version: number; values: Record<string, string> }[];
   let readError: Error | undefined;
-  let loss: object | undefined;
+  let verdict: object;
   let calls: unknown[];
   let answer: () => unknown;
   beforeEach(() => {
     [clusters, calls, readError, answer] = [[clusterOf('prod-aaaaa')], [], undefined, () => undefined];
-    loss = undefined;
+    verdict = {};
     releases = [
       { version: 3, values: { DATABASE_URL: URL, STORE: 'mysql://far/new', TOKEN: 'new-token', ADDED: 'later' } },
       { version: 2, values: { DATABASE_URL: URL, STORE: 'mysql://far/new', TOKEN: 'old-token' } },
@@ -71,7 +71,8 @@ describe('The tools for coding agents on a cluster', () => {
   const core = {
     snapshots: () => clusters,
     onDidChange: () => ({ dispose: () => undefined }),
-    async ask() {
+    async ask(_id: string, _ability: string, name: string) {
+      if (name === 'checkChange') return verdict;
       if (readError !== undefined) throw readError;
       const hiding = { values: releases.flatMap(({ values }) => Object.entries(values)), publicNames: [] };
       return { releases, others: [], hiding, versions: [1, 2, 3], apps: counts };
@@ -79,7 +80,6 @@ describe('The tools for coding agents on a cluster', () => {
     apps: {
       list: async () => [{ id: 'shop' }],
       rulesOf: () => rules,
-      findDiskLoss: async () => loss,
       readDetails: async () => ({ releases: [{ version: 3, createdAt: Date.parse('2026-01-02') }] }),
       searchLogs: async (_id: string, _app: string, { text }: { text: string }) => ({
         missingNodes: ['prod-2'],
@@ -126,9 +126,9 @@ describe('The tools for coding agents on a cluster', () => {
       deis_scale: { processes: { web: 1 } },
     };
     for (const [name, input] of Object.entries(inputs)) {
-      loss = undefined;
+      verdict = {};
       const early = await prepare(name, input);
-      loss = { app: 'shop', hasData: false, text };
+      verdict = { warnings: [{ app: 'shop', text }] };
       await assert.rejects(early.invoke(), /no longer what the user has confirmed/);
 
       const { markdown, invoke } = await prepare(name, input);
@@ -136,7 +136,7 @@ describe('The tools for coding agents on a cluster', () => {
       assert.match(await invoke(), /erases the SQLite database/);
       assert.doesNotMatch(JSON.stringify(calls.at(-1)), /eraseData/);
 
-      loss = { app: 'shop', hasData: true, text };
+      verdict = { refusals: [{ app: 'shop', text }] };
       await assert.rejects(invoke(), /shop\.db[^]*Only the user/);
     }
   });

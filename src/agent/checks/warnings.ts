@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAboutData, OTHER_FILES, withoutDismissed, type AppWarning } from '../../core/model/apps/checks';
 import { formatUtc } from '../../core/model/apps/jobs';
-import { lossOf } from '../../core/model/cluster/diskLoss';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/appRecord';
@@ -56,7 +55,8 @@ export const warningsOf = (app: AppRecord): AppWarning[] =>
 
 export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);
 
-export const mayHaveData = (app: AppRecord): boolean => lossOf(app.name, 'restart', warningsOf(app)) !== undefined;
+export const mayHaveData = (app: AppRecord): boolean =>
+  withoutDismissed(warningsOf(app)).some((each) => isAboutData(each) || each.kind === 'unchecked');
 
 /** Replaces the findings of these kinds, unless `app` has got another release meanwhile. */
 export const storeFindings = (

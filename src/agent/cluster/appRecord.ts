@@ -167,20 +167,20 @@ const explainMissing =
     throw noSuchApp(app);
   };
 
+export const newAppRecord = (name: string): AppRecord => ({
+  kind: 'app',
+  name,
+  createdAt: Date.now(),
+  releases: [],
+  configNames: [],
+  scale: {},
+  restarts: {},
+});
+
 export const createAppRecord = (
   name: string,
   marks: Pick<AppRecord, 'restore' | 'pause' | 'settings' | 'modes'> = {},
-): Promise<boolean> =>
-  createRecord(appName(name), {
-    kind: 'app',
-    name,
-    createdAt: Date.now(),
-    releases: [],
-    configNames: [],
-    scale: {},
-    restarts: {},
-    ...marks,
-  });
+): Promise<boolean> => createRecord(appName(name), { ...newAppRecord(name), ...marks });
 
 export const readApp = async (app: string): Promise<AppRecord> =>
   parseRecord(AppRecord, await readConfig(appName(app)).catch(explainMissing(app)));

@@ -26,6 +26,8 @@ const Build = v.object({
   /** That command has several lines, and ends at the first that fails. In releases before version 11, only the last line decides. */
   endsAtFailingLine: v.optional(v.boolean()),
   schemaHash: v.optional(v.string()),
+  /** A library of the app whose timers no pause stops. Releases before version 11 lack it. */
+  scheduler: v.optional(v.string()),
   /** The public values of its .env files by path, and a hash of each public value that it has got. Releases before version 7 lack both. */
   publicFiles: v.optional(v.record(v.string(), v.record(v.string(), v.string()))),
   publicHashes: v.optional(v.record(v.string(), v.string())),

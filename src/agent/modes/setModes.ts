@@ -21,6 +21,7 @@ import type { Stream } from '../stream';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
+import { gate } from '../gate/gate';
 import { waitForResumed, warnOfPaused } from './resumedWorkers';
 
 /** None of these looks like another. */
@@ -126,9 +127,15 @@ export async function setModes(agent: Agent, stream: Stream, { app, ...changes }
   const { modes, generated } = decidePassword(site, changes);
   const ofSite = { ...modes, ...decideMaintenance(site, changes) };
   const ofApp = changes.areJobsOff === undefined ? {} : { areJobsOff: changes.areJobsOff || undefined };
+  const edit = (record: AppRecord): AppRecord => withModes(record, { ...ofSite, ...(record.name === app && ofApp) });
+  const concerned = Object.keys(ofSite).length > 0 ? site : site.slice(0, 1);
+  await gate(
+    agent,
+    stream,
+    concerned.map((old) => ({ what: 'scale', old, app: edit(old) })),
+  );
   const changed: AppRecord[] = [];
-  for (const { name } of Object.keys(ofSite).length > 0 ? site : site.slice(0, 1))
-    changed.push(await updateApp(name, (record) => withModes(record, { ...ofSite, ...(name === app && ofApp) })));
+  for (const { name } of concerned) changed.push(await updateApp(name, edit));
 
   stream.send({ event: 'step', step: 'route', text: 'Waiting for the routers' });
   const warnings = await waitForGates(agent, changed);

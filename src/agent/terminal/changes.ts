@@ -1,25 +1,19 @@
-/** The commands that change an app. Each checks what the editor would ask about, and then calls what the editor's request calls. */
+/** The commands that change an app. Each calls what the editor's request calls. */
 import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
-import { checkValues, withDatabase, withValues } from '../apps/values/databaseValues';
-import { dataForRollBack, previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
-import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
+import { checkValues, withValues } from '../apps/values/databaseValues';
+import { previewRollBack, rollBack } from '../apps/rollBack';
+import { readRelease } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
-import { guardData } from './guards';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import { readInput } from './readInput';
 import type { RequestOf, TerminalResult } from './request';
 
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
-
-const valuesOf = ({ app }: Operation, now: ReleaseData, next: ReleaseData) => ({
-  now: withDatabase(app, now).config,
-  next: withDatabase(app, next).config,
-});
 
 function adviseSkipping(error: unknown): never {
   if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') throw error;
@@ -29,12 +23,9 @@ function adviseSkipping(error: unknown): never {
 
 export async function rollBackApp(operation: Operation, request: RequestOf<'rollback'>): Promise<TerminalResult> {
   const { agent, stream, app } = operation;
-  const { version, force, skipReleaseCommand } = request;
+  const { version, skipReleaseCommand } = request;
   if (version === app.releases[0]?.version)
     throw refusal(`v${version} is the current release of ${app.name}. Choose an earlier one from "deis releases".`);
-  const now = await readRelease(app.releases[0]);
-  const values = valuesOf(operation, now, dataForRollBack(app, now, await readEarlier(app, version)));
-  await guardData(operation, { change: 'restart', force, values });
   for (const text of (await previewRollBack({ app: app.name, version })).changes)
     stream.send({ event: 'output', text });
   return await keptInLog(operation, `rollback v${version}`, async () => {
@@ -45,17 +36,12 @@ export async function rollBackApp(operation: Operation, request: RequestOf<'roll
   });
 }
 
-export async function scaleApp(
-  operation: Operation,
-  { counts, force }: RequestOf<'ps:scale'>,
-): Promise<TerminalResult> {
+export async function scaleApp(operation: Operation, { counts }: RequestOf<'ps:scale'>): Promise<TerminalResult> {
   const { agent, stream, app } = operation;
   const entries = Object.entries(counts);
   // The schema leaves out a name such as "constructor".
   if (entries.length === 0) throw refusal(`${app.name} has no such process type. "deis info" lists its types.`);
   checkTypes(app, Object.keys(counts));
-  if (entries.some(([type, count]) => count < (app.scale[type] ?? 0)))
-    await guardData(operation, { change: 'scale', force });
   const numbers = entries.map(([type, count]) => `${type}=${count}`).join(' ');
   return await keptInLog(operation, `ps:scale ${numbers}`, async () => {
     await scale(agent, stream, { app: app.name, counts });
@@ -63,13 +49,9 @@ export async function scaleApp(
   });
 }
 
-export async function restartApp(
-  operation: Operation,
-  { type, force }: RequestOf<'ps:restart'>,
-): Promise<TerminalResult> {
+export async function restartApp(operation: Operation, { type }: RequestOf<'ps:restart'>): Promise<TerminalResult> {
   const { agent, stream, app } = operation;
   checkTypes(app, type === undefined ? [] : [type]);
-  await guardData(operation, { change: 'restart', force });
   return await keptInLog(operation, `ps:restart ${type ?? ''}`.trim(), async () => {
     await restart(agent, stream, { app: app.name, type });
     return { lines: [`Restarted the ${type === undefined ? '' : `${type} `}processes of ${app.name}.`] };
@@ -78,12 +60,12 @@ export async function restartApp(
 
 async function changeValues(
   operation: Operation,
-  { command, force, skipReleaseCommand }: RequestOf<'config:set' | 'config:unset'>,
+  { command, skipReleaseCommand }: RequestOf<'config:set' | 'config:unset'>,
   values: Readonly<Record<string, string | null>>,
 ): Promise<TerminalResult> {
   const { agent, stream, app } = operation;
   const now = await readRelease(app.releases[0]);
-  // What --force can't allow is refused first.
+  // A variable that can't be removed is refused, although removing it would change nothing.
   checkValues(app, now, values);
   const next = withValues(now, values);
   const names = joinNames(Object.keys(values));
@@ -91,7 +73,6 @@ async function changeValues(
     const cause = command === 'config:set' ? `already has these values of ${names}` : `has no ${names}`;
     return { lines: [`${app.name} ${cause}, so nothing was changed.`] };
   }
-  await guardData(operation, { change: 'values', force, values: valuesOf(operation, now, next.data) });
   return await keptInLog(operation, `${command} ${Object.keys(values).join(' ')}`, async () => {
     const { version } = await setConfig(agent, stream, { app: app.name, values, skipReleaseCommand }).catch(
       adviseSkipping,

@@ -5,7 +5,7 @@ import { OLDEST_AGENT, oldAgentsMessage } from '../../protocol';
 import { urlsOf } from '../cluster/databaseLinks';
 import { askPeer } from '../cluster/peers';
 import { findPrimary } from '../database/primary';
-import { AgentError } from '../errors';
+import { AgentError, Refused } from '../errors';
 import { readEvents } from '../system/frames';
 import { SECOND } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -65,6 +65,7 @@ export async function askPrimary({ agent, stream, state }: Operation, question: 
   };
   try {
     for await (const event of readEvents(await askPeer(primary, path, { query: JSON.stringify(query) }, options))) {
+      if (event.event === 'error' && event.refusals !== undefined) throw new Refused(event.refusals);
       if (event.event === 'error') throw new AgentError(event.code, event.message + afterError);
       if (event.event === 'done') return;
       if (event.event !== 'alive') stream.send(event);

@@ -7,15 +7,12 @@ import {
   MODE_LIMITS,
   PAGE_TOO_LARGE,
   pageProblem,
-  pausesWork,
   type ModeChanges,
 } from '../../core/model/apps/modes';
 import { joinNames } from '../../core/model/format';
 import type { App } from '../../protocol';
 import { setModes } from '../modes/setModes';
-import { appsOfSite } from '../apps/releases/keptPlans';
 import { AgentError } from '../errors';
-import { guardData } from './guards';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import { readInput } from './readInput';
@@ -36,17 +33,7 @@ async function readPage({ stream }: Operation): Promise<string> {
   return page;
 }
 
-/** A worker that stops loses the files on its own disk. */
-async function guardWorkers(operation: Operation, names: readonly string[], force: boolean): Promise<void> {
-  for (const app of operation.state.apps) {
-    const hasWorkers = Object.entries(app.scale).some(([type, count]) => type !== 'web' && count > 0);
-    if (names.includes(app.name) && hasWorkers && !pausesWork(app.modes))
-      await guardData({ ...operation, app }, { change: 'scale', force });
-  }
-}
-
 async function changesOf(operation: Operation, request: ModeRequest): Promise<ModeChanges> {
-  const { state, app } = operation;
   switch (request.command) {
     case 'password:on':
       return { password: 'new', openPaths: request.open };
@@ -55,13 +42,9 @@ async function changesOf(operation: Operation, request: ModeRequest): Promise<Mo
     case 'jobs:on':
       return { areJobsOff: false };
     case 'jobs:off':
-      await guardWorkers(operation, [app.name], request.force);
       return { areJobsOff: true };
-    case 'maintenance:on': {
-      const page = request.hasPage ? await readPage(operation) : undefined;
-      await guardWorkers(operation, appsOfSite(state, app.name), request.force);
-      return { isClosed: true, page };
-    }
+    case 'maintenance:on':
+      return { isClosed: true, page: request.hasPage ? await readPage(operation) : undefined };
     case 'maintenance:off':
       return { isClosed: false };
   }

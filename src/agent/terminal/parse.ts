@@ -10,6 +10,7 @@ import { nearest } from '../../core/model/nearest';
 import { adviseOn } from './otherWays';
 import type { CommandName, TerminalRequest } from './request';
 import { DEFAULT_LINES, explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
+import { consentOf } from '../../core/model/gate';
 
 /** The command of `run`, and the words before it. */
 const MAX_LINE = LIMITS.command + 1_000;
@@ -156,7 +157,6 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
       return {
         name: atMost(1)[0],
         allowMissing: flags.has('--allow-missing'),
-        keepRunning: flags.has('--keep-running'),
       };
     case 'console':
     case 'run':
@@ -187,7 +187,7 @@ export function parseCommandLine(line: string, fingerprint: string): Parsed {
     app: flags.get('--app'),
     json: flags.has('--json'),
     follow: flags.has('--follow'),
-    force: flags.has('--force'),
+    consent: consentOf('terminal', (option) => flags.has(`--${option}` as FlagName), [flags.get('--dismiss') ?? '']),
     skipReleaseCommand: flags.has('--skip-release-command'),
     ...readOperands(name, flags, operands),
   };

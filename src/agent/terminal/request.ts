@@ -6,12 +6,13 @@ import { OpenPaths } from '../../protocol/apps/modes';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';
 import { TtySize } from '../apps/containers/ttyInput';
+import { Consent } from '../../protocol/gate';
 
 const key = { fingerprint: text(100) };
 /** Without `app`, the cluster must have only one. */
 const ofApp = { ...key, app: v.optional(AppName) };
 const flag = v.optional(v.boolean(), false);
-const ofChange = { ...ofApp, force: flag };
+const ofChange = { ...ofApp, consent: v.optional(Consent) };
 const ofRelease = { ...ofChange, skipReleaseCommand: flag };
 /** That of a further database. */
 const name = v.optional(validatedText(furtherNameProblem));
@@ -60,7 +61,6 @@ export const TerminalRequest = v.variant('command', [
     app: AppName,
     name,
     allowMissing: flag,
-    keepRunning: flag,
   }),
 ]);
 export type TerminalRequest = v.InferOutput<typeof TerminalRequest>;

@@ -1,10 +1,9 @@
 import { Readable } from 'node:stream';
-import { runningScale } from '../../core/model/apps/modes';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { UNDO_HOURS } from '../../core/model/data/restore';
-import { readReported } from '../cluster/peers';
+import { refuseAhead } from '../gate/gate';
+import { GATE_NEED } from '../../protocol/gate';
 import { AgentError } from '../errors';
-import { describeJobs } from '../jobs/definitions/describeJobs';
 import type { PipedRestore } from '../restore/database/fromPipe';
 import { askPrimary, requireDatabase } from './database';
 import { keptInLog } from './keepInLog';
@@ -12,26 +11,6 @@ import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
 
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
-
-/** A staging copy would otherwise work through production's rows, and send its mail. */
-function requirePaused({ agent, state, app }: Operation): void {
-  const jobs = describeJobs(state, app, Date.now());
-  const hasJobs = jobs.some(({ schedules }) => schedules.length > 0);
-  const hasWorkers = Object.entries(runningScale(app.scale, app.modes)).some(
-    ([type, count]) => type !== 'web' && count > 0,
-  );
-  const running = [...(hasJobs ? ['scheduled jobs'] : []), ...(hasWorkers ? ['workers'] : [])];
-  if (running.length > 0)
-    throw refusal(
-      `${app.name} has ${running.join(' and ')} that would act on the restored rows, so nothing was changed. Pause them with "deis jobs:off -a ${app.name}", or add --keep-running.`,
-    );
-  const { containers } = readReported(agent.peers);
-  const isWorking = containers.some((each) => each.app === app.name && each.type !== 'web');
-  if (isWorking || jobs.some(({ runningSince }) => runningSince !== undefined))
-    throw refusal(
-      `A worker or a scheduled job of ${app.name} still runs, and would act on the restored rows, so nothing was changed. Wait until "deis info -a ${app.name}" shows that it has ended, or add --keep-running.`,
-    );
-}
 
 /** The app is not locked before the dump begins, because the program that makes it may first wait for its turn, or fail. */
 async function awaitDump(body: AsyncIterable<Buffer>): Promise<Readable> {
@@ -47,23 +26,29 @@ async function awaitDump(body: AsyncIterable<Buffer>): Promise<Readable> {
   return Readable.from(whole(first.value), { objectMode: false });
 }
 
-export function restoreAppDatabase(operation: Operation, request: RequestOf<'pg:restore'>): Promise<TerminalResult> {
-  const { app, stream } = operation;
-  const { name = '', force, allowMissing, keepRunning } = request;
+export async function restoreAppDatabase(
+  operation: Operation,
+  request: RequestOf<'pg:restore'>,
+): Promise<TerminalResult> {
+  const { agent, app, stream } = operation;
+  const { name = '', allowMissing } = request;
+  const { consent } = stream;
+  const id = databaseIdOf(app.name, name);
   const database = name === '' ? `the database of ${app.name}` : `the database ${name} of ${app.name}`;
   requireDatabase(operation, 'pg:restore', name);
-  if (!force)
+  if (consent?.isForced !== true)
     throw refusal(
       `pg:restore replaces all data in ${database}. Nothing was changed. If that is intended, repeat the command with --force.`,
     );
-  if (!keepRunning) requirePaused(operation);
-  return keptInLog(operation, `pg:restore ${name}`.trim(), async () => {
+  // The program that makes the dump need not begin.
+  await refuseAhead(agent, stream, [{ what: 'restore', old: app, app, restore: { database: id, isUndo: false } }]);
+  return await keptInLog(operation, `pg:restore ${name}`.trim(), async () => {
     stream.send({ event: 'step', step: 'upload', text: 'Reading the dump from standard input' });
     await askPrimary(operation, {
       command: 'pg:restore',
-      version: 10,
+      version: GATE_NEED.version,
       path: '/restore',
-      query: { app: databaseIdOf(app.name, name), allowMissing } satisfies PipedRestore,
+      query: { app: id, allowMissing, consent } satisfies PipedRestore,
       body: await awaitDump(stream.body),
       afterSilence: 'so the app has either all of the old data or all of the new. Check which, then try again.',
     });

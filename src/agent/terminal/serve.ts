@@ -3,7 +3,7 @@ import type { App } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import type { State } from '../cluster/state';
 import { requireFloor } from '../cluster/versions';
-import { AgentError } from '../errors';
+import { AgentError, wordedFor } from '../errors';
 import { nameOfKey, readCurrentState } from '../git/currentKey';
 import { withAdvice } from '../git/pushAdvice';
 import { TERMINAL_LIMITS } from '../git/sshd';
@@ -137,14 +137,15 @@ export function createTerminal(
         `This node already serves ${longCommands} commands that stay open, such as "run", "console" and "logs --follow", which is its limit. End one of them, or use another node.`,
       );
     const advice = new TerminalAdvice(app.name);
-    const stream = { ...advice.addToWarnings(client), by: nameOfKey(key) };
+    const consent = 'consent' in request ? request.consent : undefined;
+    const stream = { ...advice.addToWarnings(client), by: nameOfKey(key), consent };
     const operation = { agent, stream, state, app, fingerprint: key.fingerprint };
     longCommands += Number(isLong);
     try {
       if (!READING.includes(request.command)) requireFloor(agent, request.command);
       return await untilEnded(operation, whole, live, request);
     } catch (error) {
-      throw advice.addToError(withAdvice(error, state, app));
+      throw advice.addToError(withAdvice(wordedFor('terminal', error), state, app));
     } finally {
       longCommands -= Number(isLong);
     }

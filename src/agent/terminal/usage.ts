@@ -14,8 +14,14 @@ export const FLAGS = {
   '--follow': { short: '-f', effect: `Goes on with new lines, for at most ${TERMINAL_LIMITS.minutes} minutes.` },
   '--skip-release-command': { effect: "Does not run the app's release command." },
   '--force': { effect: "Also erases data on the processes' disks, or replaces a database or its address." },
+  '--dismiss': {
+    value: 'TOKEN',
+    effect: 'The folders that a refusal has named with this token never stop a change again.',
+  },
   '--allow-missing': { effect: 'Restores although some objects are missing, or the text of the dump is damaged.' },
-  '--keep-running': { effect: 'Restores although the app has scheduled jobs or workers that are not paused.' },
+  '--keep-running': {
+    effect: 'Restores although an app of the site has scheduled jobs or workers that are not paused.',
+  },
   '--open': { value: 'PATH', effect: 'This path and all below it need no password. It can be repeated.' },
   '--page': { effect: `Reads your own HTML page from standard input, up to ${MODE_LIMITS.pageBytes} bytes.` },
   '--raw': { effect: 'Passes input, output and errors through byte for byte. It hides nothing, not even secrets.' },
@@ -31,7 +37,9 @@ interface Usage {
   readonly note?: string;
 }
 
-const OF_RELEASE = ['--app', '--skip-release-command', '--force'] as const;
+/** Those of a command that may stop processes. */
+const ERASING = ['--force', '--dismiss'] as const;
+const OF_RELEASE = ['--app', '--skip-release-command', ...ERASING] as const;
 
 export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   help: { example: '[COMMAND]', summary: 'Lists the commands, or explains one.', flags: [] },
@@ -57,12 +65,12 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   'ps:scale': {
     example: '-a APP web=4',
     summary: 'Sets the number of processes of each named type.',
-    flags: ['--app', '--force'],
+    flags: ['--app', ...ERASING],
   },
   'ps:restart': {
     example: '-a APP [TYPE]',
     summary: 'Replaces the processes one by one.',
-    flags: ['--app', '--force'],
+    flags: ['--app', ...ERASING],
   },
   'config:set': {
     example: '-a APP < values.env',
@@ -106,13 +114,13 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   'jobs:off': {
     example: '-a APP',
     summary: "Pauses the app's scheduled jobs and workers.",
-    flags: ['--app', '--force'],
+    flags: ['--app', ...ERASING],
   },
   'jobs:on': { example: '-a APP', summary: 'Brings the scheduled jobs and workers back.', flags: ['--app'] },
   'maintenance:on': {
     example: '-a APP [--page < closed.html]',
     summary: 'Closes the site, pauses its jobs and workers, and prints a link that lets you in.',
-    flags: ['--app', '--page', '--force'],
+    flags: ['--app', '--page', ...ERASING],
     note: 'Visitors get status 503. Deploys, run and restores work meanwhile. Repeat it to get the link again.',
   },
   'maintenance:off': { example: '-a APP', summary: 'Opens the site again, as it was before.', flags: ['--app'] },

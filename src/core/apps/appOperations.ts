@@ -19,8 +19,6 @@ import { createHttpsOperations, type HttpsOperations } from '../https/httpsOpera
 import type { JobResult } from '../model/apps/jobs';
 import type { ConfigOptions, ReleaseOptions } from '../model/deploys/releaseCommands';
 import type { LogFilter, FoundLines } from '../model/apps/traffic';
-import type { DiskLoss, ProcessChange } from '../model/cluster/diskLoss';
-import { findDiskLoss, guardData } from '../operations/dataGuard';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -54,8 +52,6 @@ export interface AppOperations extends Disposable {
   ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
   searchLogs(clusterId: string, app: string, filter: LogFilter, context: OperationContext): Promise<FoundLines>;
-  /** What the change would erase on the processes' own disks. The change itself looks again, and calls its context's `mayErase`. */
-  findDiskLoss(id: string, app: string, change: ProcessChange, signal: AbortSignal): Promise<DiskLoss | undefined>;
   /** Copies the databases and uploads on the processes' own disks to a new folder in `into`. */
   saveData(clusterId: string, app: string, into: string, context: OperationContext): Promise<SavedData>;
   /** Returns a function that streams the log. Call that function again each time it resolves. */
@@ -119,9 +115,6 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 
   const { read, explain, ...reads } = createAppReads(parts);
 
-  const guard = async (id: string, app: string, context: OperationContext, what?: ProcessChange): Promise<void> =>
-    await guardData(await runner.open(id, context.signal), app, context, what);
-
   /** Changes an app beside other work on the cluster, such as a node that is being replaced. Then updates the tree. */
   async function change<T>(
     id: string,
@@ -137,8 +130,8 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       try {
         result = { value: await work(run, { title, signal }) };
       } catch (error) {
-        // A cancelled plan would hide the error.
-        if (!(signal.aborted && !isCancelled(error)) && !ClusterError.is(error, ...ANSWERS, ...appsOn(id).refusals))
+        // A cancelled plan would hide the error, and a plan that is not cancelled would take a declined question for a failure.
+        if (signal.aborted === isCancelled(error) && !ClusterError.is(error, ...ANSWERS, ...appsOn(id).refusals))
           throw error;
         refusal = error;
       }
@@ -183,8 +176,6 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     searchLogs: (id, app, filter, context) =>
       runner.use(id, 'traffic', context, (traffic, run) => traffic.searchLogs(run, app, filter)),
 
-    findDiskLoss: async (id, app, what, signal) => await findDiskLoss(await runner.open(id, signal), app, what),
-
     saveData: (id, app, into, context) =>
       runner.use(id, 'checks', context, (checks, run) =>
         saveData({ app, into, report: (text) => run.report(text) }, (receiver) => checks.readData(run, app, receiver)),
@@ -211,22 +202,18 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
           refuse(`The number of ${type} processes must be a whole number from 0 to ${MAX_PROCESSES}.`);
       }
       const title = `Scale ${app} to ${entries.map(([type, number]) => `${number} ${type}`).join(', ')}`;
-      await guard(id, app, context, { kind: 'scale', processes });
       await change(id, app, title, context, appsOn(id).scale(app, processes));
     },
 
     async setConfig(id, app, values, context, options) {
       if (Object.keys(values).length === 0) refuse('There are no values to set.');
-      // This refuses invalid values, so it comes before the question.
       const work = appsOn(id).setConfig(app, values, options);
-      await guard(id, app, context, { kind: 'values', values });
       return await change(id, app, `Configure ${app}`, context, work);
     },
 
     async setSettings(id, app, changes, context) {
       refuse(settingsProblem(changes));
       const work = settingsOn(id).set(app, changes);
-      await guard(id, app, context, { kind: 'settings', settings: changes });
       await change(id, app, `Change the settings of ${app}`, context, work);
     },
 
@@ -247,7 +234,6 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, cleanDomain(domain))),
 
     async rollBack(id, app, version, context, options) {
-      await guard(id, app, context);
       await change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version, options));
     },
 

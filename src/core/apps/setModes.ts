@@ -1,29 +1,13 @@
 import { refuse } from '../model/apps/appRules';
-import { openPathsProblem, pageProblem, pausesWork, withoutWorkers } from '../model/apps/modes';
+import { openPathsProblem, pageProblem } from '../model/apps/modes';
 import type { ChangedModes, ModeChanges } from '../model/apps/modes';
 import type { OperationContext } from '../model/cluster/requests';
-import { cancelled } from '../model/errors';
 import type { SendRequest } from '../operations/ask';
 import type { AppOperations } from './appOperations';
 
 interface Areas {
   readonly ask: SendRequest;
   readonly apps: AppOperations;
-  readonly plans: { findRestOfSite(id: string, app: string, context: OperationContext): Promise<string[]> };
-}
-
-/** A worker that stops loses the files on its own disk. */
-async function guardWorkers({ apps }: Areas, id: string, names: readonly string[], context: OperationContext) {
-  for (const { id: app, structure, modes } of await apps.list(id, context.signal)) {
-    if (!names.includes(app) || pausesWork(modes)) continue;
-    const loss = await apps.findDiskLoss(
-      id,
-      app,
-      { kind: 'scale', processes: withoutWorkers(structure) },
-      context.signal,
-    );
-    if (loss !== undefined && (await context.mayErase?.(loss)) === false) throw cancelled();
-  }
 }
 
 /** The nodes of a cluster on this computer learn its port only with a git key. */
@@ -40,12 +24,8 @@ export async function setModes(
   changes: ModeChanges,
   context: OperationContext,
 ): Promise<ChangedModes> {
-  const { openPaths = [], page, isClosed = false, areJobsOff = false } = changes;
+  const { openPaths = [], page } = changes;
   refuse(openPathsProblem(openPaths) ?? (page === undefined ? undefined : pageProblem(page)));
-  if (context.mayErase !== undefined && (isClosed || areJobsOff)) {
-    const others = isClosed ? await areas.plans.findRestOfSite(id, app, context) : [];
-    await guardWorkers(areas, id, [app, ...others], context);
-  }
   try {
     const changed = await areas.ask(id, 'appSettings', 'setModes', { app, ...changes }, context);
     const local = changed.links.length > 0 ? await areas.apps.addresses.findLocal(id, app, context.signal) : undefined;

@@ -7,7 +7,7 @@ export async function checkRelease(run: PlatformRun, app: string, context: Deplo
   const { checks } = run.platform;
   if (checks === undefined) return [];
   const limit = run.provider.clock.deadline(LOOK_MS, run.signal);
-  const found = await checks.look({ ...run, signal: limit.signal }, app, 'afterDeploy').catch(() => []);
+  const found = await checks.look({ ...run, signal: limit.signal }, app).catch(() => []);
   limit.dispose();
   const warnings = withoutDismissed(found);
   for (const { text } of warnings) context.write(`Warning: ${text}\n`);

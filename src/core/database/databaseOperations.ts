@@ -10,7 +10,7 @@ import {
   type DatabaseSnapshot,
   type UrlScheme,
 } from '../model/data/database';
-import { appOfDatabase, databaseIdOf, furtherNamesProblem, variableOf } from '../model/data/databaseNames';
+import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/data/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/cluster/requests';
 import { isBilled } from '../model/machines/providers';
@@ -21,7 +21,6 @@ import type { PlatformRun } from '../ports/platform';
 import { record } from '../ports/step';
 import { DatabaseNotes } from './databaseNotes';
 import { TUNNEL_HOST, Tunnels } from './tunnels';
-import { guardData } from '../operations/dataGuard';
 import { createAsk } from '../operations/ask';
 
 const MAX_SCRIPT_LENGTH = 1_000_000;
@@ -182,7 +181,6 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
       if (planned.setup !== undefined) await setUpNodes(id, context);
       context.report(`Creating the database${wanted.length > 1 ? 's' : ''}`);
       await runner.use(id, 'databases', context, async (databases, run) => {
-        if (wanted.some(({ existing }) => existing !== 'attached')) await guardData(run, app, context);
         for (const each of wanted) await notes.add(run, each.app);
         await databases.add(run, app, { inherit, replace }, names);
       });
@@ -190,14 +188,11 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     },
 
     async setUrlScheme(id, app, scheme, context) {
-      const { scheme: current = scheme } = (await find(id, app, context.signal)) ?? {};
-      if (current !== scheme) await guardData(await runner.open(id, context.signal), appOfDatabase(app), context);
       await createAsk(parts)(id, 'databases', 'setUrlScheme', { app, scheme }, context);
     },
 
     async destroy(id, app, context) {
       await useExisting(id, app, context, async (databases, run) => {
-        if ((await find(id, app, run.signal))?.state === 'attached') await guardData(run, appOfDatabase(app), context);
         await databases.destroy(run, app);
         await notes.remove(run, app);
       });

@@ -6,7 +6,6 @@ import type { OperatorParts } from '../operations/operatorParts';
 import type { AddedFolder, FolderRequest, SharedFolders } from '../ports/folders';
 import type { Run } from '../ports/step';
 import { copyIn, copyOut, type Copied, type CopyRequest } from './copyFiles';
-import { guardData } from '../operations/dataGuard';
 
 type Plain<Name extends keyof SharedFolders> = (
   clusterId: string,
@@ -46,27 +45,20 @@ export function createFolderOperations(
   ): Promise<T> => runner.use(id, 'sharedFolders', { signal }, work);
   const changeApp = <T>(
     id: string,
-    app: string,
     context: OperationContext,
     work: (members: SharedFolders, run: Run) => Promise<T>,
-  ) =>
-    runner
-      .use(id, 'sharedFolders', context, async (members, run) => {
-        await guardData(run, app, context);
-        return await work(members, run);
-      })
-      .finally(() => reread(id));
+  ) => runner.use(id, 'sharedFolders', context, work).finally(() => reread(id));
   return {
     async add(id, request, context) {
       const { path, storage } = request;
       refuse(folderPathProblem(path) ?? (storage.kind === 'bucket' ? folderBucketProblem(storage.bucket) : undefined));
-      return await changeApp(id, request.app, context, async (members, run) => {
+      return await changeApp(id, context, async (members, run) => {
         if (storage.kind === 'volume') await notes.write(id, [...(await notes.read(id)), request.app]);
         return await members.add(run, request);
       });
     },
     async remove(id, app, deleteFiles, context) {
-      await changeApp(id, app, context, (members, run) => members.remove(run, { app, deleteFiles }));
+      await changeApp(id, context, (members, run) => members.remove(run, { app, deleteFiles }));
       if (deleteFiles)
         await notes.write(
           id,

@@ -108,7 +108,7 @@ export class OperationRunner {
     { needsQuorum = false, before }: Pick<Operation, 'needsQuorum' | 'before'> = {},
   ): Promise<void> {
     await this.operations.beside(clusterId, context.signal, async (signal) => {
-      const run = await this.open(clusterId, signal);
+      const run = { ...(await this.open(clusterId, signal)), approver: context.approver };
       try {
         await before?.(run);
         await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
@@ -130,7 +130,8 @@ export class OperationRunner {
     work: (member: NonNullable<Platform[A]>, run: PlatformRun) => Promise<T>,
   ): Promise<T> {
     return this.operations.beside(clusterId, context.signal, async (signal) => {
-      const run = { ...(await this.open(clusterId, signal)), report: (text: string) => context.report?.(text) };
+      const report = (text: string) => context.report?.(text);
+      const run = { ...(await this.open(clusterId, signal)), report, approver: context.approver };
       return await work(required(run.platform, ability), run);
     });
   }

@@ -12,8 +12,8 @@ export interface DataReceiver {
 
 /** The platform looks at what running apps do. `App` has the warnings. */
 export interface AppChecks {
-  /** Looks now. Before a deploy or another change, it looks only for data. */
-  look(run: Run, app: string, moment: 'beforeDeploy' | 'afterDeploy'): Promise<readonly AppWarning[]>;
+  /** Looks at a release that has just begun to run. */
+  look(run: Run, app: string): Promise<readonly AppWarning[]>;
   /** Reads the databases and uploads that the processes have written to their own disks. */
   readData(run: Run, app: string, receiver: DataReceiver): Promise<void>;
 }

@@ -1,6 +1,7 @@
 import type { Duplex, Readable } from 'node:stream';
 import type { ServerLogin } from '../model/machines/serverLogin';
 import type { Disposable } from './host';
+import type { Approver } from '../model/gate';
 
 /** How to log in to a node. Keys are OpenSSH public key lines without comment: `ssh-ed25519 AAAA…`. */
 export interface NodeEndpoint {
@@ -71,7 +72,9 @@ export interface NodeConnection extends Disposable {
   /** The host key the node showed, as an OpenSSH public key line. */
   readonly hostKey: string;
   readonly isOpen: boolean;
-  readonly replies?: Replies;
+  readonly replies?: Replies | undefined;
+  /** That of the work which uses the connection. */
+  readonly approver?: Approver | undefined;
   /** Runs a command. The adapter quotes each argument, so callers never build shell strings. */
   exec(command: readonly string[], options?: ExecOptions): Promise<ExecResult>;
   request(request: HttpRequest): Promise<HttpReply>;

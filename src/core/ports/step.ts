@@ -5,6 +5,7 @@ import type { Log, SecretStore } from './host';
 import type { Replies } from './nodeConnection';
 import type { PlatformTraits } from './platformTraits';
 import type { Provider } from './provider';
+import type { Approver } from '../model/gate';
 
 /** Settings that change how the steps work. */
 export interface StepSettings {
@@ -40,6 +41,7 @@ export interface Run {
   readonly scope?: readonly string[];
   /** Absent: each read asks a node. */
   readonly replies?: Replies | undefined;
+  readonly approver?: Approver | undefined;
   /** Reports the progress of the running step in a few words: "3 of 5 answer". */
   report(detail: string): void;
 }

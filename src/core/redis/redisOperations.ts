@@ -16,7 +16,6 @@ import type { OperationContext } from '../model/cluster/requests';
 import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
-import { guardData } from '../operations/dataGuard';
 
 const MAX_COMMANDS_LENGTH = 1_000_000;
 
@@ -87,7 +86,6 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
           const existing = all.find((each) => each.app === app);
           const { memoryMb = REDIS_MEMORY_MB.usual } = existing ?? settings;
           await redis.prepare(run, app, memoryMb);
-          if (existing?.state !== 'attached') await guardData(run, app, context);
           await notes.write(id, [...appsOf(all), app]);
           await redis.add(run, app, { inherit, replace, ...settings });
         })
@@ -104,8 +102,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
     },
 
     async destroy(id: string, app: string, context: OperationContext) {
-      const { state } = await find(id, app, context.signal);
-      if (state === 'attached') await guardData(await runner.open(id, context.signal), app, context);
+      await find(id, app, context.signal);
       await ask(id, 'redis', 'destroyRedis', { app }, context);
     },
 

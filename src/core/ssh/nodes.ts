@@ -1,7 +1,7 @@
 import { ClusterError, notFound } from '../model/errors';
 import type { Journal, JournalNode } from '../model/cluster/journal';
 import { missingSecret, privateKeySecret } from '../model/cluster/secretKeys';
-import type { NodeConnection, NodeEndpoint, Replies } from '../ports/nodeConnection';
+import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
 import type { SecretStore } from '../ports/host';
 import { isTransient } from '../steps/retry';
 import type { Run } from '../ports/step';
@@ -48,14 +48,20 @@ export function nodeNamed(run: Pick<NodeContext, 'clusterId' | 'journal'>, name:
   return node;
 }
 
-export const sharingReplies = (node: NodeConnection, replies: Replies): NodeConnection =>
-  Object.assign(Object.create(node) as NodeConnection, { replies });
+/** The connection is shared, so what belongs to one piece of work is put on a view of it. */
+export const connectionFor = (
+  node: NodeConnection,
+  { replies, approver }: Pick<Run, 'replies' | 'approver'>,
+): NodeConnection =>
+  (replies ?? approver) === undefined
+    ? node
+    : Object.assign(Object.create(node) as NodeConnection, { replies, approver });
 
 /** Runs work over a node's shared connection. A time-out is reported as `sshUnreachable`, so that it is tried again. */
 export async function withNode<T>(run: Run, name: string, work: (node: NodeConnection) => Promise<T>): Promise<T> {
   const node = await connectTo(run, await endpointOf(run, name));
   try {
-    return await work(run.replies === undefined ? node : sharingReplies(node, run.replies));
+    return await work(connectionFor(node, run));
   } catch (error) {
     throw ClusterError.is(error, 'timedOut') ? tooBusy(run, name, error) : error;
   } finally {

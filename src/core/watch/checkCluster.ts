@@ -3,7 +3,7 @@ import { ClusterError, isCancelled } from '../model/errors';
 import { memberOf } from '../model/quorum';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Look, UnitsSeen } from '../ports/units';
-import { sharingReplies } from '../ssh/nodes';
+import { connectionFor } from '../ssh/nodes';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import { createFirstAnswer, type FirstAnswer } from './firstAnswer';
 import { currentStatus, withNode, without, type NodeSeen, type Observation, type VoteSeen } from './observation';
@@ -43,7 +43,7 @@ export async function checkCluster(check: NodesCheck, cloud: Promise<void>): Pro
     const connect: TrackedCluster['connect'] = async (name, until) => {
       const connection = await check.cluster.connect(name, until);
       connections.push(connection);
-      return sharingReplies(connection, new Map());
+      return connectionFor(connection, { replies: new Map() });
     };
     // The connections return to the pool, and the next check uses them again.
     await checkNodes({ ...check, cluster: { ...check.cluster, connect } }).finally(() =>

@@ -1,8 +1,9 @@
 /** The part of the protocol for an app's password, paused work and maintenance. `core/model/apps/modes.ts` describes the fields. */
 import * as v from 'valibot';
-import { openPathsProblem, pageProblem } from '../../core/model/apps/modes';
+import { openPathsProblem, pageProblem, type ModeChanges } from '../../core/model/apps/modes';
 import type { Streams } from '../declaration';
 import { AppName, validatedText } from '../schemas';
+import { GATE_NEED } from '../gate';
 
 export const OpenPaths = v.pipe(
   v.array(v.string()),
@@ -21,6 +22,8 @@ export const Modes = v.object({
 
 export const MODES_NEED = { version: 10, feature: 'A password, paused work or maintenance' } as const;
 
+const stopsWorkers = ({ areJobsOff, isClosed }: ModeChanges): boolean => areJobsOff === true || isClosed === true;
+
 export const MODE_STREAMS = {
   /** It ends when the reachable routers have the change, and the paused workers have stopped. It does not wait for a deploy. */
   setModes: {
@@ -28,7 +31,7 @@ export const MODE_STREAMS = {
     waitsForQuorum: true,
     ability: 'appSettings',
     changesApp: true,
-    needs: [MODES_NEED],
+    needs: [MODES_NEED, { ...GATE_NEED, when: stopsWorkers }],
     input: v.object({
       app: AppName,
       password: v.optional(v.picklist(['on', 'new', 'off'])),

@@ -11,3 +11,16 @@ export const CommitSchema = v.object({
   clone: v.optional(text(100)),
   hasChanges: v.optional(v.boolean()),
 });
+
+export const HistorySchema = v.object({
+  head: CommitSchema,
+  ancestors: v.pipe(v.array(CommitId), v.maxLength(100), v.readonly()),
+  isShallow: v.boolean(),
+  isSubtree: v.optional(v.boolean()),
+});
+
+export const DeployedCommitSchema = v.object({
+  from: v.picklist(['push', 'folder', 'image']),
+  history: v.optional(HistorySchema),
+  comparedWith: v.optional(CommitId),
+});

@@ -24,7 +24,7 @@ import { withProgress } from '../progress';
 import { appTarget, type Call } from '../target';
 import { offerDeploy, type FoundApp } from '../calls/findApp';
 import { askForChange, type SettingsOfApp } from './settingQuestions';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 import { followDomain } from '../calls/newAddresses';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
@@ -97,7 +97,7 @@ export const appSettings = appCommand(
 );
 
 const change = (call: Call, { core, cluster, app }: FoundApp, changes: Partial<AppSettings>) =>
-  withDataGuard(call, { core, cluster }, `Changing the settings of ${app} on ${cluster.name}`, (context) =>
+  withConsent(call, { core, cluster }, `Changing the settings of ${app} on ${cluster.name}`, (context) =>
     core.apps.setSettings(cluster.id, app, changes, context),
   );
 

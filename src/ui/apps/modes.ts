@@ -18,7 +18,7 @@ import { isOnComputer } from '../../core/model/machines/providers';
 import { decodeText } from '../../core/parse/text';
 import type { Arguments } from '../arguments';
 import type { FoundApp } from '../calls/findApp';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 import type { Services } from '../calls/services';
 import { showPassword } from '../calls/showPassword';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
@@ -60,7 +60,7 @@ export async function changeModes(call: Call, found: FoundApp, changes: ModeChan
   const { core, cluster, app } = found;
   let changed: ChangedModes = { apps: [], links: [], warnings: [] };
   if (Object.keys(changes).length === 0) return changed;
-  const erased = await withDataGuard(
+  const erased = await withConsent(
     call,
     found,
     `Changing the settings of ${app} on ${cluster.name}`,

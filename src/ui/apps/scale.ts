@@ -7,13 +7,13 @@ import { withProgress } from '../progress';
 import { appTarget, type Target } from '../target';
 import { list } from '../words';
 import { describeProcesses, describeStructure, offerDeploy, type FoundApp } from '../calls/findApp';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 
 /** Changes the number of processes of one type, or of several for a program. */
 export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, async (found, call) => {
   const processes = call.by === 'program' ? readProcesses(call.args) : await askForProcesses(found, call.target);
   if (processes === undefined) return undefined;
-  const erased = await withDataGuard(call, found, `Scaling ${found.app} on ${found.cluster.name}`, (context) =>
+  const erased = await withConsent(call, found, `Scaling ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.scale(found.cluster.id, found.app, processes, context),
   );
   const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);

@@ -6,7 +6,7 @@ import { showInfo, showWarning } from '../dialogs';
 import type { Call } from '../target';
 import { count, list } from '../words';
 import type { FoundApp } from './findApp';
-import { withDataGuard } from './keepData';
+import { withConsent } from './consent';
 import { offeringToSkip } from './skipReleaseCommand';
 
 export type Values = Readonly<Record<string, string | null>>;
@@ -24,7 +24,7 @@ export async function changeValues(
   const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
   let problem: string | undefined;
   const erased = await offeringToSkip(call, found.app, (options) =>
-    withDataGuard(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {
+    withConsent(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {
       const given = kind === undefined ? options : { ...options, ...kind };
       problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, given);
     }),

@@ -10,7 +10,7 @@ import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
@@ -28,7 +28,7 @@ export const addDatabase = appCommand(
         replace: args.boolean('replace', false),
         names: readNames(args),
       };
-      return await withDataGuard(call, chosen, `Adding a database to ${chosen.app}`, (context) =>
+      return await withConsent(call, chosen, `Adding a database to ${chosen.app}`, (context) =>
         core.databases.add(cluster.id, chosen.app, context, options),
       );
     }
@@ -47,7 +47,7 @@ export const addDatabase = appCommand(
     if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return undefined;
     const wanted = plan.further.length === 0 ? [plan] : plan.further;
     if (!(await confirmDatabases(found, plan, wanted))) return undefined;
-    await withDataGuard(call, found, `Adding a database to ${app}`, (context) =>
+    await withConsent(call, found, `Adding a database to ${app}`, (context) =>
       addWanted(core.databases, cluster.id, plan, wanted, context),
     );
     const variables = joinNames(wanted.map(variableFor), Infinity);

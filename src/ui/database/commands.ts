@@ -11,7 +11,7 @@ import { choose, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 import { MAX_PORT } from '../../core/model/network';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
@@ -86,7 +86,7 @@ const setScheme = databaseCommand({ verb: 'change the URL of', allow: ['scheme']
   const scheme =
     call.by === 'program' ? call.args.oneOf('scheme', URL_SCHEMES, 'postgresql') : await askForScheme(found);
   if (scheme === undefined) return undefined;
-  const erased = await withDataGuard(call, found, `Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
+  const erased = await withConsent(call, found, `Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
     core.databases.setUrlScheme(cluster.id, app, scheme, context),
   );
   tell(call, `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
@@ -113,7 +113,7 @@ const destroy = databaseCommand(
       const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
       if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return undefined;
     }
-    const erased = await withDataGuard(
+    const erased = await withConsent(
       call,
       { core, cluster },
       `Destroying the database of ${app} on ${cluster.name}`,

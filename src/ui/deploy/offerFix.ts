@@ -10,7 +10,7 @@ import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Target } from '../target';
 import type { Again } from './reportDeploy';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 import type { KeyEdit } from '../../core/deploy/file/edit';
 import { DATABASE_VARIABLE } from '../../core/model/data/database';
 import { REDIS_VARIABLE } from '../../core/model/data/redis';
@@ -127,7 +127,7 @@ async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<R
     if (given === undefined) return undefined;
     values[name] = given;
   }
-  await withDataGuard({ by: 'user' }, { core, cluster }, `Configuring ${app} on ${cluster.name}`, (context) =>
+  await withConsent({ by: 'user' }, { core, cluster }, `Configuring ${app} on ${cluster.name}`, (context) =>
     core.apps.setConfig(cluster.id, app, values, context),
   );
   // What the user has typed may be a secret, and a suggestion with the app's name fits only this cluster.

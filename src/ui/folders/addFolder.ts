@@ -1,4 +1,4 @@
-import { eraseOnOrder } from '../../core/model/cluster/diskLoss';
+import type { Approver } from '../../core/model/gate';
 import { invalidInput } from '../../core/model/errors';
 import { isOnComputer } from '../../core/model/machines/providers';
 import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/data/folders';
@@ -9,7 +9,7 @@ import { readApp } from './appFolder';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { askForKey } from '../backups/askForBucket';
-import { askToErase, type GuardedApp } from '../calls/keepData';
+import { approverOf } from '../calls/consent';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -17,6 +17,8 @@ type Storage = FolderRequest['storage'];
 
 const KEY_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'region'];
 const TITLE = 'Add Shared Folder';
+type GuardedApp = FoundApp & { readonly approver: Approver };
+
 const UNIQUE_NAMES =
   'Two uploads with the same name at the same moment become one file, even if the app checks that the name is free. Let the app give each upload a unique name, such as a UUID.';
 
@@ -24,15 +26,15 @@ export const addFolder = appCommand(
   { verb: 'add a shared folder to', allow: ['path', 'useBackupKey', 'inherit', ...KEY_ARGUMENTS] },
   async (found, call) => {
     const { folder, structure = {}, warnings: seen } = (await readApp(found)) ?? {};
+    const erased: string[] = [];
+    const guarded = { ...found, approver: approverOf(call, found, erased) };
     if (call.by === 'user') {
       const suggested = call.target?.app?.warning?.folder ?? seen?.find((each) => each.folder !== undefined)?.folder;
-      await askAndAdd({ ...found, mayErase: askToErase(found) }, folder, Object.keys(structure).length > 0, suggested);
+      await askAndAdd(guarded, folder, Object.keys(structure).length > 0, suggested);
       return undefined;
     }
     const { args } = call;
     const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
-    const erased: string[] = [];
-    const guarded = { ...found, mayErase: eraseOnOrder(args.erasesData(), (text) => erased.push(text)) };
     const { existing, warnings } = await add(guarded, {
       ...request,
       storage: readStorage(args, found.cluster, folder),
@@ -57,11 +59,11 @@ function readStorage(args: Arguments, cluster: ClusterSnapshot, folder: SharedFo
 }
 
 async function add(
-  { core, cluster, app, mayErase }: GuardedApp,
+  { core, cluster, app, approver }: GuardedApp,
   request: Omit<FolderRequest, 'app'>,
 ): Promise<AddedFolder> {
   const added = await withProgress(`Adding a shared folder to ${app}`, (context) =>
-    core.apps.folders.add(cluster.id, { app, ...request }, { ...context, mayErase }),
+    core.apps.folders.add(cluster.id, { app, ...request }, { ...context, approver }),
   );
   return { ...added, warnings: warningsOf(request.storage, added) };
 }

@@ -16,7 +16,7 @@ import { Target, type Call } from '../target';
 import { count } from '../words';
 import { addFolder } from './addFolder';
 import { fileOf, FOLDER_SCHEME, uriOf } from './fileSystem';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 
 /** `name` is the file or folder that the user has chosen in the Explorer. */
 const folderCommand = commandAmong(async (services, call, verb) => {
@@ -56,7 +56,7 @@ const removeFolder = folderCommand(
       if (chosen === undefined) return undefined;
       deleteFiles = chosen === remove;
     }
-    const erased = await withDataGuard(call, { core, cluster }, `Removing the shared folder of ${app}`, (context) =>
+    const erased = await withConsent(call, { core, cluster }, `Removing the shared folder of ${app}`, (context) =>
       core.apps.folders.remove(cluster.id, app, deleteFiles, context),
     );
     tell(call, `${app} no longer has a shared folder. ${deleteFiles ? 'Its files are deleted.' : kept}`);

@@ -19,7 +19,7 @@ import { confirmByTyping } from '../confirmLoss';
 import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 
 const snapshotOf = ({ cluster, app }: FoundApp): RedisSnapshot | undefined =>
   cluster.redis?.find((each) => each.app === app);
@@ -85,7 +85,7 @@ const add = appCommand(
         return undefined;
       choices = { inherit, replace: hasOwnValue };
     }
-    const erased = await withDataGuard(call, found, `Adding Redis to ${app}`, (context) =>
+    const erased = await withConsent(call, found, `Adding Redis to ${app}`, (context) =>
       core.redis.add(cluster.id, app, context, choices),
     );
     tell(call, `${app} now has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
@@ -149,7 +149,7 @@ const destroy = redisCommand({ verb: 'destroy', confirms: 'Destroying a Redis' }
   const prompt = `The Redis of ${app}${use} will be permanently deleted.${restart} Type ${app} to destroy it.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy Redis of ${app} on ${cluster.name}`, prompt)))
     return undefined;
-  const erased = await withDataGuard(call, found, `Destroying the Redis of ${app}`, (context) =>
+  const erased = await withConsent(call, found, `Destroying the Redis of ${app}`, (context) =>
     core.redis.destroy(cluster.id, app, context),
   );
   tell(call, `The Redis of ${app} on ${cluster.name} is destroyed.`);

@@ -8,6 +8,7 @@ import { withProgress } from '../progress';
 import { appTarget } from '../target';
 import { describeInFull, INCOMPLETE, summarize } from './describeReview';
 import { deleteKept } from './keptData';
+import { UserApprover } from '../calls/consent';
 
 export const UNDO_OR_FINISH = 'Undo or Finish a Restore…';
 const DETAILS = 'Show Details';
@@ -62,7 +63,9 @@ async function askBesideDetails(question: Question): Promise<Answer> {
 async function ask(question: Question, preface: readonly string[]): Promise<Answer> {
   const { found, candidate, review } = question;
   const kept = `The app has to reconnect. Its current data is kept for ${UNDO_HOURS} hours, so you can undo this.`;
-  const detail = [...preface, ...summarize(review), kept].join('\n\n');
+  const detail = [...preface, ...(review.refusals ?? []).map(({ text }) => text), ...summarize(review), kept].join(
+    '\n\n',
+  );
   const message = `Replace the data of ${targetOf(found)} with ${candidate.title}?`;
   const later = candidate.kind === 'loaded' ? [LATER] : [];
   const chosen = await showWarning(message, { modal: true, detail }, buttonOf(review), DETAILS, ...later);
@@ -112,8 +115,10 @@ export async function finishRestore(
       preface = ['Some time has passed, so the rows were counted again.'];
       continue;
     }
+    const approver = new UserApprover(found);
+    approver.accept(review.refusals ?? []);
     const { isSwitched } = await withProgress(`Restoring the database of ${app}`, (context) =>
-      core.ask(cluster.id, 'databases', 'finishRestore', { app, id, basis: review.basis }, context),
+      core.ask(cluster.id, 'databases', 'finishRestore', { app, id, basis: review.basis }, { ...context, approver }),
     );
     if (isSwitched) return await report(question).then(() => review.notes);
     preface = ['The app was released or restored meanwhile, so the data was compared again.'];

@@ -20,7 +20,7 @@ import { askForBucket, BUCKET_ARGUMENTS, readBucket } from '../backups/askForBuc
 import { describeFound, describePlan, describeResult, STATES } from './describeClusterRestore';
 import { formatTime } from '../backups/chooseBackup';
 import { SKIP_ARGUMENT, confirmSkip } from '../calls/skipReleaseCommand';
-import { withDataGuard } from '../calls/keepData';
+import { withConsent } from '../calls/consent';
 
 /** A dialog can't scroll. */
 const SHOWN_REFUSALS = 3;
@@ -175,7 +175,7 @@ export const endPause = clusterCommand(
     if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return undefined;
     const emptied = call.by === 'user' ? await askAboutJobs(core, cluster) : [];
     if (emptied === undefined) return undefined;
-    const erased = await withDataGuard(call, { core, cluster }, `Ending the pause on ${name}`, (context) =>
+    const erased = await withConsent(call, { core, cluster }, `Ending the pause on ${name}`, (context) =>
       core.clusterRestores.endPause(id, context, emptied),
     );
     tell(call, `No app on ${name} is paused any more.`);

@@ -8,7 +8,7 @@ import { isGuardedFromTools } from '../../core/model/data/dataValues';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
-import { findApp, findLosses, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
+import { checkChange, findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 
 type Values = Readonly<Record<string, string>>;
@@ -60,7 +60,7 @@ export const setValues: Tool = async (call) => {
   // Equal values count too: otherwise the answer would confirm a guess.
   const replaced = entries.flatMap(([name]) => (Object.hasOwn(now, name) ? name : []));
   keepDatabases(app, now, replaced, 'Set App Configuration');
-  const losses = await findLosses(found, { kind: 'restart' }, call.signal);
+  const warnings = await checkChange(found, [{ kind: 'restart', app }], call.signal);
   const set = async () => {
     // A first deploy may need its values beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
@@ -80,7 +80,7 @@ export const setValues: Tool = async (call) => {
           ? 'The app does not exist yet, so it is created.'
           : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${describeReleaseCommand(call)}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
-      losses,
+      warnings,
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
   };
@@ -92,13 +92,19 @@ export const scale: Tool = async (call) => {
   const lines = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   for (const type of Object.keys(processes)) refuse(found.core.apps.rulesOf(found.cluster.id).processTypeProblem(type));
   const offline = processes['web'] === 0 ? ' **The app will answer no requests.**' : '';
-  const losses = await findLosses(found, { kind: 'scale', processes }, call.signal);
+  const warnings = await checkChange(found, [{ kind: 'scale', app: found.app, counts: processes }], call.signal);
   const change = async () => {
     const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), processes });
     return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.`, output };
   };
   return {
-    confirmation: { app: found, verb: 'Scale', effect: `It gets these numbers of processes.${offline}`, lines, losses },
+    confirmation: {
+      app: found,
+      verb: 'Scale',
+      effect: `It gets these numbers of processes.${offline}`,
+      lines,
+      warnings,
+    },
     run: () => hidingValues(found, call.signal, change),
   };
 };
@@ -116,7 +122,7 @@ export const rollBack: Tool = async (call) => {
   const { changed, added } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
-  const losses = await findLosses(found, { kind: 'restart' }, call.signal);
+  const warnings = await checkChange(found, [{ kind: 'restart', app }], call.signal);
   const change = async () => {
     const args = { ...whereOf(found), ...skipOf(call), release };
     const output = await outputOf(call, 'deis.app.rollBack', args);
@@ -127,7 +133,7 @@ export const rollBack: Tool = async (call) => {
       app: found,
       verb: 'Roll back',
       effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}${sentence('This brings back', added)} No migration is undone. ${describeReleaseCommand(call)}`,
-      losses,
+      warnings,
     },
     run: () => hidingValues(found, call.signal, change),
   };

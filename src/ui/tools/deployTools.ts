@@ -14,7 +14,7 @@ import {
   describeWithheld,
   findApp,
   findCluster,
-  findLosses,
+  checkChange,
   hidingOf,
   hidingValues,
   NO_CLUSTER,
@@ -146,7 +146,11 @@ export const deploy: Tool = async (call) => {
   }
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deisPlan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
-  const losses = await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made));
+  const warnings = await checkChange(
+    found,
+    appsOf(made).map((app) => ({ kind: 'restart', app })),
+    call.signal,
+  );
   const start = async () => {
     const deployed = (await deployForProgram(
       call.services,
@@ -175,7 +179,7 @@ export const deploy: Tool = async (call) => {
         ...made.warnings.filter((text) => !text.startsWith('Left out: ')),
         ...shortened(dropped),
       ],
-      losses,
+      warnings,
     },
     run: () =>
       hidingValues(found, call.signal, start, {

@@ -13,7 +13,8 @@ import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 import { breakLinks } from '../breakLinks';
-import type { DiskLoss, ProcessChange } from '../../core/model/cluster/diskLoss';
+import { refusalsOf, type GateWarning, type Refusal, type Verdict } from '../../core/model/gate';
+import type { PlainRequests } from '../../core/ports/plainRequests';
 
 export interface ToolCall {
   readonly services: Services;
@@ -34,8 +35,8 @@ export interface Confirmation {
   readonly effect: string;
   /** From the model or from files. They are shown as they are. */
   readonly lines?: readonly string[];
-  /** What it may erase on the disks of processes. */
-  readonly losses?: readonly DiskLoss[];
+  /** What the gate could not check. */
+  readonly warnings?: readonly GateWarning[];
 }
 
 export interface Action {
@@ -73,23 +74,36 @@ export function findApp(call: ToolCall, ...allowed: string[]): FoundApp {
   return { core: call.core, cluster, app };
 }
 
-/**
- * What the change may erase in `apps`. VS Code may run a tool without its confirmation, so no tool orders that known data is erased.
- * @throws ClusterError invalidInput
- */
-export async function findLosses(
-  { core, cluster, app }: FoundApp,
-  change: ProcessChange,
+/** VS Code may run a tool without its confirmation, so no tool has an option that lifts a rule of the gate. */
+const ONLY_USER =
+  'Only the user can agree to that. Ask the user to make this change in the editor, which asks first and can copy files.';
+
+const causesOf = (refusals: readonly Refusal[]): string => refusals.map(({ text }) => text).join('\n');
+
+/** Refuses before the confirmation what the gate would refuse after it. @throws ClusterError invalidInput */
+export async function checkChange(
+  found: FoundApp,
+  apps: PlainRequests['checkChange']['input']['apps'],
   signal: AbortSignal,
-  apps = [app],
-): Promise<DiskLoss[]> {
-  const losses = await Promise.all(apps.map((each) => core.apps.findDiskLoss(cluster.id, each, change, signal)));
-  const found = losses.filter((loss) => loss !== undefined);
-  const known = found.filter(({ hasData }) => hasData);
-  if (known.length === 0) return found;
-  const { hide } = hidingOf(await readApps({ core, cluster, app }, apps, signal), []);
+): Promise<readonly GateWarning[]> {
+  const { refusals = [], warnings = [] } = await found.core
+    .ask(found.cluster.id, 'checks', 'checkChange', { apps }, { signal, report: () => undefined })
+    .catch((error: unknown): Partial<Verdict> => {
+      // The command itself decides what old agents may do.
+      if (ClusterError.is(error) && error.remedy === 'updateAgents') return {};
+      throw error;
+    });
+  if (refusals.length === 0) return warnings;
+  const { hide } = hidingOf(
+    await readApps(
+      found,
+      apps.map(({ app }) => app),
+      signal,
+    ),
+    [],
+  );
   throw invalidInput(
-    `Nothing was changed, because this would erase data.${asData(hide(known.map((loss) => `${loss.app}: ${loss.text}`).join('\n')))}\nOnly the user can order that. Ask the user to make this change in the window, which can copy the data first, or to dismiss the warning under the app's row.`,
+    `Nothing was changed, because this would do harm.${asData(hide(causesOf(refusals)))}\n${ONLY_USER}`,
   );
 }
 
@@ -156,6 +170,12 @@ export interface Outcome {
 }
 
 function describeFailure(error: unknown): Outcome {
+  const refusals = refusalsOf(error);
+  if (refusals.length > 0)
+    return {
+      said: `Nothing was changed, because this would do the harm that is shown below. ${ONLY_USER}`,
+      output: () => causesOf(refusals),
+    };
   const { advice, nextStep } = isDeployFailure(error) ? error : {};
   const reason = messageOf(advice !== undefined && error instanceof Error ? error.cause : error);
   const next =

@@ -37,8 +37,8 @@ const visible = (line: string): string =>
     char === '\n' ? '⏎' : `\\u{${char.codePointAt(0)?.toString(16) ?? ''}}`,
   );
 
-function describe({ app: { cluster, app }, verb, effect, lines = [], losses = [] }: Confirmation) {
-  const code = [...losses.map((loss) => `${loss.app}: ${loss.text}`), ...lines].map(visible).join('\n');
+function describe({ app: { cluster, app }, verb, effect, lines = [], warnings = [] }: Confirmation) {
+  const code = [...warnings.map(({ app: about, text }) => `${about}: ${text}`), ...lines].map(visible).join('\n');
   if (code.length > MAX_CONFIRMATION)
     throw invalidInput(
       `The user would have to confirm ${code.length} characters, but the limit is ${MAX_CONFIRMATION}. Make smaller changes.`,
@@ -46,7 +46,7 @@ function describe({ app: { cluster, app }, verb, effect, lines = [], losses = []
   // Only a fence that is at least as long can end the block.
   const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const where = `App \`${app}\` on the cluster \`${cluster.id}\` (${providerTitle(cluster)}).`;
-  const warning = losses.length === 0 ? '' : '**Data may be erased.** ';
+  const warning = warnings.length === 0 ? '' : '**Data may be erased.** ';
   return {
     title: `${verb} ${app} on ${cluster.name}?`,
     markdown: [where, warning + effect, ...(code === '' ? [] : [`${fence}text\n${code}\n${fence}`])].join('\n\n'),

@@ -58,13 +58,12 @@ const { folder } = folderOf({
 });
 let version = 0;
 const changeLine = (): void => writeFileSync(path.join(folder, 'index.html'), String(++version));
-const guarded = { ...context, mayErase: () => Promise.resolve(true) };
 
 /** The calls of Deploy This Folder, which begins with the names of the apps. */
 async function deployFromWindow(): Promise<void> {
   changeLine();
   await operator.apps.list(id, context.signal);
-  const [deployed] = await runPlan(cluster, APP, folder, (_, work) => work({ ...guarded, write: () => undefined }), {
+  const [deployed] = await runPlan(cluster, APP, folder, (_, work) => work({ ...context, write: () => undefined }), {
     hasUser: true,
   });
   assert.equal(await visit(deployed?.address ?? ''), `200 ${version}`);
@@ -122,11 +121,11 @@ let processes = 3;
 const rows = [
   ...(await measure('one changed line from the window', deployFromWindow, { limit: MAX_ROUND_TRIPS })),
   ...(await measure('refresh', () => operator.refresh(id))),
-  ...(await count('Scale', () => operator.apps.scale(id, APP, { web: ++processes }, guarded))),
+  ...(await count('Scale', () => operator.apps.scale(id, APP, { web: ++processes }, context))),
 ];
 await operator.apps.scale(id, APP, { web: 3 }, context);
 rows.push(
-  ...(await count('Set App Configuration', () => operator.apps.setConfig(id, APP, { N: `${++version}` }, guarded))),
+  ...(await count('Set App Configuration', () => operator.apps.setConfig(id, APP, { N: `${++version}` }, context))),
 );
 rows.push(...(await measure('one changed line with plain Docker over SSH', await openPlainDocker())));
 // The nodes end with the rig.

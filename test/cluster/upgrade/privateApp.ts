@@ -1,6 +1,5 @@
 /** A private app with a Redis, a database whose schema it pushes, and uploads on its own disk. */
 import assert from 'node:assert/strict';
-import type { DeployContext } from '../../../src/core/ports/apps';
 import { deploy, folderOf } from '../apps/apps';
 import { GALLERY } from '../observers/uploads';
 import { askAgent, sqlAsApp } from '../rig/database';
@@ -26,13 +25,13 @@ CMD mkdir /uploads; echo note > /uploads/note.txt; exec httpd -f -p 8080 -h /www
 const DISMISSAL = { kind: 'uploads', subject: '/uploads', isDismissed: true };
 
 /** Gives the deploy's output. */
-async function deployInner(cluster: OpenCluster, changes: Partial<DeployContext> = {}): Promise<string> {
+async function deployInner(cluster: OpenCluster): Promise<string> {
   let output = '';
   await deploy(
     cluster,
     INNER,
     { ...SOURCE, counts: { web: 1 } },
-    { ...changes, write: (text) => void (output += text) },
+    { write: (text) => void (output += text) },
   );
   return output;
 }
@@ -68,9 +67,8 @@ export async function assertSchemaIsLeftAlone(cluster: OpenCluster): Promise<voi
   const { operator, id } = cluster;
   await operator.apps.setConfig(id, INNER, { NO_PUSH: '1' }, context);
   const [withOldBuild = assert.fail()] = (await operator.apps.readDetails(id, INNER, context.signal)).releases;
-  const output = await deployInner(cluster, {
-    mayErase: async ({ hasData }) => !hasData || assert.fail('The deploy asks about the dismissed uploads.'),
-  });
+  // The gate would refuse it if the uploads were no longer dismissed.
+  const output = await deployInner(cluster);
   assert.match(output, /the tables were left alone/);
   await operator.apps.rollBack(id, INNER, withOldBuild.version, context);
   assert.match(await sqlAsApp(cluster, INNER, 'TABLE prices'), /1\.25/);

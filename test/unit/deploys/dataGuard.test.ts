@@ -27,7 +27,7 @@ async function withData(t: TestContext, files: Files = {}) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { Dockerfile, code: 'old', ...files });
   await computer.deploy('', answering('Deploy'));
-  cluster.warnings = [DATABASE];
+  await cluster.write('shop', { kind: 'sqlite', path: DATABASE.subject });
   computer.write({ code: 'new' });
   return { cluster, computer, code: () => cluster.running('shop')?.code };
 }

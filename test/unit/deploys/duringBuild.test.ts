@@ -17,7 +17,7 @@ const input = { app: 'shop', image: 'slow', changes: { values: {}, replaces: {},
 const push = {
   mayBegin: () => true,
   findChanges: () => undefined,
-  beforeRelease: () => Promise.resolve(),
+  history: { head: { id: 'a'.repeat(40) }, ancestors: [], isShallow: false },
 };
 
 const DEPLOYS = {

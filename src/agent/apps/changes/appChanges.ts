@@ -4,7 +4,7 @@ import { settingsOf, withSettings, type AppRecord } from '../../cluster/appRecor
 import type { Change } from './change';
 import { withValues } from '../values/databaseValues';
 
-interface Changes {
+export interface Changes {
   readonly values?: Readonly<Record<string, string | null>>;
   readonly settings: AppChanges['settings'];
   readonly scale?: AppChanges['scale'] | undefined;

@@ -1,5 +1,5 @@
 /**
- * The one path of every change to what an app runs: lock, prepare, start the processes, and only then write the record.
+ * The one path of every change to what an app runs: lock, prepare, pass the gate, start the processes, and only then write the record.
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
 import { LIMITS } from '../../../protocol/rules';
@@ -34,6 +34,8 @@ import { createTables, namingAppliedSql } from '../sql/createTables';
 import { hashesAfter } from '../sql/gaps';
 import type { Tables } from '../../../core/model/deploys/tables';
 import { hideUnstoredValues } from '../values/hideOutput';
+import { gate, type Pass } from '../../gate/gate';
+import type { Proposal } from '../../gate/rule';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -59,6 +61,8 @@ export interface Wanted {
   readonly folderSource?: ReleaseData | undefined;
   /** Only a deploy has them. */
   readonly tables?: Tables | undefined;
+  /** What the gate judges, if that is more than `app` and `data` say. */
+  readonly proposal?: Proposal | undefined;
 }
 
 const lockLost = (app: string): AgentError =>
@@ -157,7 +161,10 @@ export async function changeApp(
   const result = await withLock(agent, { ...request, signal: stream.signal }, async (id, old) => {
     const change = await beginChange(id, old);
     const wanted = await prepare(change);
-    return wanted === undefined ? old : await applyChange(agent, stream, request, change, wanted);
+    if (wanted === undefined) return old;
+    const data = { before: change.data, after: wanted.data };
+    const pass = await gate(agent, stream, [wanted.proposal ?? { what: request.what, old, app: wanted.app, data }]);
+    return await applyChange(agent, stream, request, change, wanted, pass);
   });
   return { version: result.releases[0]?.version ?? 0 };
 }
@@ -165,8 +172,14 @@ export async function changeApp(
 const withRevisedStop = (data: ReleaseData): ReleaseData =>
   data.build === undefined ? data : { ...data, build: { ...data.build, hasRevisedStop: true } };
 
-export const applyChange = (agent: Agent, stream: Stream, request: Request, change: Change, wanted: Wanted) =>
-  namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
+export const applyChange = (
+  agent: Agent,
+  stream: Stream,
+  request: Request,
+  change: Change,
+  wanted: Wanted,
+  _pass: Pass,
+) => namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
 
 async function carryOut(
   agent: Agent,

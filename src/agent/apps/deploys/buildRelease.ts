@@ -132,6 +132,7 @@ async function buildAndCopy(
         ? { pulled: input.image }
         : {
             schemaHash: input.schemaHash,
+            scheduler: input.scheduler,
             origin: input.origin,
             publicFiles,
             publicSenders,

@@ -13,19 +13,20 @@ import { warnOfUploads, warnOfVolumes } from '../containers/folderMount';
 import { otherAppsOf, readPlannedApp } from '../releases/keptPlans';
 import { runningCommit } from '../releases/pushedCommits';
 import { warnOfTypes, withRelease } from '../releases/releases';
-import { describeCommit } from '../../../core/model/deploys/commit';
+import { describeCommit, type History } from '../../../core/model/deploys/commit';
 import { joinNames } from '../../../core/model/format';
 import type { AppChanges } from '../../../core/ports/apps';
 import { asIfChanged } from '../changes/appChanges';
 import { withValues } from '../values/databaseValues';
+import { refuseAhead } from '../../gate/gate';
+import { proposeDeploy } from '../../gate/proposals';
 
 interface Push {
   /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */
   readonly mayBegin: (app: AppRecord) => boolean;
   /** What goes live together with the code. It may refuse the push before its build. */
   readonly findChanges: (change: Change) => Promise<AppChanges> | undefined;
-  /** Runs when the build has passed. */
-  readonly beforeRelease: () => Promise<void>;
+  readonly history: History;
 }
 
 interface Deployed extends Pick<ArchiveInput, 'source' | 'counts' | 'uploads'> {
@@ -97,14 +98,16 @@ export async function deployPush(
     const planned = await readPlannedApp(input.app);
     const changes = await push.findChanges(change);
     const changed = changes === undefined ? change : asIfChanged(change, changes);
+    const deploy = { commit: { from: 'push', history: push.history }, tables: input.tables } as const;
+    await refuseAhead(agent, stream, [proposeDeploy(change, changes, deploy)]);
     const built = await buildRelease(agent, stream, input, changed, { planned, record: changes?.record });
-    await push.beforeRelease();
     await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
     const { data } = built;
     const old = { ...changed.old, base: built.base };
     const values = changes && withValues(change.data, changes.values)?.summary;
     app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: input.commit?.id });
-    return { app, data, tables: input.tables };
+    const proposal = proposeDeploy(change, changes, { ...deploy, build: data.build });
+    return { app, data, tables: input.tables, proposal };
   }).catch((error: unknown) => {
     throw withReleasedApps(agent, input, error);
   });

@@ -2,9 +2,9 @@
 import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
 import { updateApp, type AppRecord } from '../../cluster/appRecord';
-import { readRelease, storeRelease } from '../../cluster/releaseRecord';
+import { readRelease, storeRelease, type Build } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';
-import { AgentError, hasCode, messageOf } from '../../errors';
+import { AgentError, hasCode, messageOf, Refused } from '../../errors';
 import type { Stream } from '../../stream';
 import { HOUR, log } from '../../system/timing';
 import type { Agent } from '../agent';
@@ -19,6 +19,8 @@ import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
 import { checkSettings } from '../settings';
 import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
+import { gate } from '../../gate/gate';
+import { proposeDeploy } from '../../gate/proposals';
 
 /** The user may take long to answer a question between the builds and the release. */
 const KEPT_MS = 6 * HOUR;
@@ -58,12 +60,12 @@ async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data
   await checkSettings(app, changes.settings);
 }
 
-async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change): Promise<Wanted> {
-  const { build } = await patiently(() => readRelease(turn), stream.signal);
+function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change, build: Build | undefined): Wanted {
   const changed = withValues(before, turn.changes.values);
   const data = { ...(changed?.data ?? before), build };
   const app = withDeploy(stream, { id, old: withChanges(old, turn.changes) }, data, {
     ...turn,
+    commit: undefined,
     values: changed?.summary,
   });
   if (turn.skipReleaseCommand === true && build !== undefined) warnOfOtherSteps(stream, build);
@@ -102,15 +104,27 @@ export async function releasePrepared(
 ): Promise<Result<'releasePrepared'>> {
   try {
     return await withLocks(agent, stream.signal, apps, async (locked) => {
-      for (const { turn, change } of locked) await checkTurn(stream, turn, change);
-      const released = [];
+      const built = [];
       for (const { turn, change } of locked) {
+        await checkTurn(stream, turn, change);
+        const { build } = await patiently(() => readRelease(turn), stream.signal);
+        built.push({ turn, change, build });
+      }
+      const pass = await gate(
+        agent,
+        stream,
+        built.map(({ turn: { changes, commit, tables }, change, build }) =>
+          proposeDeploy(change, changes, { commit, tables, build }),
+        ),
+      );
+      const released = [];
+      for (const { turn, change, build } of built) {
         stream.send({ event: 'app', app: turn.app });
         stream.signal.throwIfAborted();
         // The nodes unpack the image of a change ahead of its processes.
         await change.edit((app) => ({ ...app, change: app.change && { ...app.change, tag: app.prepared?.tag } }));
-        const wanted = await wantedBy(stream, turn, change);
-        const app = await applyChange(agent, stream, { ...turn, what: 'deploy' }, change, wanted).catch(
+        const wanted = wantedBy(stream, turn, change, build);
+        const app = await applyChange(agent, stream, { ...turn, what: 'deploy' }, change, wanted, pass).catch(
           (error: unknown) => {
             keepFailure(agent, change.old, 'deploy', error);
             throw error;
@@ -123,8 +137,9 @@ export async function releasePrepared(
       return { versions: released.map(({ releases }) => releases[0]?.version ?? 0) };
     });
   } catch (error) {
-    // The client repeats the request after an election.
-    if (!hasCode(error, 'noQuorum')) for (const { app, id } of apps) await discard(app, id);
+    // The client repeats the request after an election, or with consent.
+    if (!hasCode(error, 'noQuorum') && !(error instanceof Refused))
+      for (const { app, id } of apps) await discard(app, id);
     throw error;
   }
 }

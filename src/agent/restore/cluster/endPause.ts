@@ -8,6 +8,8 @@ import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readState } from '../../cluster/state';
 import { createRecord } from '../../cluster/recordStore';
 import type { Stream } from '../../stream';
+import { gate, refuseAhead } from '../../gate/gate';
+import type { Proposal } from '../../gate/rule';
 import { emptyRedis } from './restoreRedis';
 
 function withoutPause(old: AppRecord): AppRecord {
@@ -19,21 +21,27 @@ function withoutPause(old: AppRecord): AppRecord {
   return old.folder?.bucket === undefined ? app : withRestart(app, Object.keys(app.scale));
 }
 
+const propose = (old: AppRecord): Proposal => ({ what: 'restore', old, app: withoutPause(old) });
+
 /** The leader starts the processes. Nothing waits for them, so a worker that crashes does not keep the rest paused. */
-export async function endPause(agent: Agent, { signal }: Stream, input: Input<'endPause'>): Promise<void> {
-  for (const { name: app, pause } of (await readState()).apps) {
-    if (pause === undefined || app !== (input.app ?? app)) continue;
+export async function endPause(agent: Agent, stream: Stream, input: Input<'endPause'>): Promise<void> {
+  const paused = (await readState()).apps.filter(
+    ({ name, pause }) => pause !== undefined && name === (input.app ?? name),
+  );
+  await refuseAhead(agent, stream, paused.map(propose));
+  for (const { name: app, pause } of paused) {
     // This leaves alerts that the user has set up in the meantime.
-    if (pause.alerts !== undefined)
+    if (pause?.alerts !== undefined)
       await createRecord(ALERTS_NAME, {
         kind: 'alerts',
         cluster: input.cluster,
         settings: pause.alerts,
         ledger: EMPTY_LEDGER,
       });
-    await withLock(agent, { app, what: 'restore', signal }, async (_, old) => {
-      if (old.pause !== undefined && input.emptyRedis?.includes(app) === true) await emptyRedis(app, signal);
-      return await updateApp(app, withoutPause);
+    await withLock(agent, { app, what: 'restore', signal: stream.signal }, async (_, old) => {
+      await gate(agent, stream, [propose(old)]);
+      if (old.pause !== undefined && input.emptyRedis?.includes(app) === true) await emptyRedis(app, stream.signal);
+      await updateApp(app, withoutPause);
     });
   }
 }

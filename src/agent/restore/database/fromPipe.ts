@@ -11,8 +11,9 @@ import type { Stream } from '../../stream';
 import { now, SECOND, within } from '../../system/timing';
 import { restoreAtOnce } from './restoreStreams';
 import { KeptDataInTheWay } from './room';
+import { Consent } from '../../../protocol/gate';
 
-export const PipedRestore = v.object({ app: DatabaseId, allowMissing: v.boolean() });
+export const PipedRestore = v.object({ app: DatabaseId, allowMissing: v.boolean(), consent: v.optional(Consent) });
 export type PipedRestore = v.InferOutput<typeof PipedRestore>;
 
 const PROGRESS_MS = 10 * SECOND;
@@ -38,7 +39,12 @@ async function* receive({ body, signal, send }: Stream): AsyncGenerator<Buffer> 
   }
 }
 
-export async function restoreFromPipe(agent: Agent, stream: Stream, input: PipedRestore): Promise<void> {
+export async function restoreFromPipe(
+  agent: Agent,
+  client: Stream,
+  { consent, ...input }: PipedRestore,
+): Promise<void> {
+  const stream = { ...client, consent };
   await requirePrimary(agent.address);
   try {
     const { notes } = await restoreAtOnce(agent, stream, {

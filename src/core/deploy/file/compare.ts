@@ -16,7 +16,7 @@ import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { NamedApp } from './appFile';
 import { declaredFields, lacksCount, liveFields, type LiveApp } from './fields';
 import { isOwnValue } from './owner';
-import { refersToStore } from './references';
+import { referenceToDatabase, refersToStore } from './references';
 
 /**
  * - `change`: the file has changed this, or the app lacks it.
@@ -157,8 +157,7 @@ export function compareApp(file: FileSide, app: LiveApp): Difference[] {
       const own = address === undefined ? undefined : now[fieldId('value', address)];
       const hasOwnAddress = own !== undefined && !refersToStore(own);
       const database = app.databases.find((each) => variableOf(each) === name);
-      const provided =
-        database === undefined ? undefined : `\${{${['database', database, 'url'].filter(Boolean).join('.')}}}`;
+      const provided = database === undefined ? undefined : referenceToDatabase(database);
       return verdict === undefined ? [] : [{ ...field, verdict, isLiveRecorded, hasOwnAddress, provided }];
     }),
   );

@@ -7,7 +7,7 @@ import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
 import { describeOpenDoors, type UnappliedApp } from './doors';
 import type { LiveApp } from './fields';
-import { closedBy, exposedBy, replacesData, startsWebByDefault } from './risks';
+import { closedBy, exposedBy, startsWebByDefault } from './risks';
 import { mayHaveMoved } from './stranded';
 
 /** A git key can already replace the code, which can do all that these do. */
@@ -23,7 +23,7 @@ function needsWindow(app: string, live: LiveApp, difference: Difference): boolea
   if (closedBy(app, difference) !== undefined) return verdict !== 'change' || !hidesNewApp(live, difference);
   if (verdict !== 'change') return false;
   if (kind === 'secret') return text !== 'optional';
-  return STORES.includes(kind) || exposedBy(app, difference) !== undefined || replacesData(difference);
+  return STORES.includes(kind) || exposedBy(app, difference) !== undefined;
 }
 
 interface Pushed extends FileSide {

@@ -97,7 +97,9 @@ export function proposeChange(
     app,
     kind,
     text: describeChange(difference) + effect,
-    isRefused: verdict === 'change' ? replacesData(difference) : closedBy(app, difference) !== undefined,
+    // The gate judges a variable, and the API has an argument for that.
+    isRefused:
+      verdict === 'change' ? kind !== 'value' && replacesData(difference) : closedBy(app, difference) !== undefined,
     needsUser: verdict === 'conflict' || exposes || startsWeb || (kind === 'uploads' && around.lacksBucket),
     difference,
   };

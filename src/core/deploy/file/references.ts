@@ -62,3 +62,7 @@ export const escapeReferences = (text: string): string =>
   text.replaceAll(REFERENCE, (whole, dollars: string, inside: string) =>
     STORES.includes(wordsOf(inside)[0] ?? '') ? whole : dollars + whole,
   );
+
+/** The reference to a database's URL. The app's first database has an empty name. */
+export const referenceToDatabase = (name: string): string =>
+  `\${{${['database', name, 'url'].filter(Boolean).join('.')}}}`;

@@ -46,9 +46,20 @@ const storesIn = (text: string): string =>
     .sort()
     .join();
 
-/** Whether the app would leave its data behind. Another form of the same store's address does not count. */
-export function replacesData({ kind, name, wanted = '', live, provided, hasOwnAddress }: Difference): boolean {
+/** A new password leads to the same data. */
+function withoutPassword(name: string, value: string): string {
+  if (/PASS(?:WORD|WD)?$|_PWD$/i.test(name)) return value === '' ? '' : 'set';
+  return value.replace(/^([\w+:]+\/\/[^:@/]*):[^/]*@/, '$1@');
+}
+
+/** Whether the app would leave its data behind with the variable `after`. Another form of the same store's address does not count. */
+export function replacesAddress(name: string, before: string, after = ''): boolean {
+  if (refersToStore(before)) return storesIn(before) !== storesIn(after);
+  return withoutPassword(name, before) !== withoutPassword(name, after) && leadsToData(name, before);
+}
+
+/** The same for a change of the file. A new store takes the place of the app's own address. */
+export function replacesData({ kind, name, wanted, live, provided, hasOwnAddress }: Difference): boolean {
   const before = live ?? provided;
-  if (kind !== 'value' || before === undefined) return hasOwnAddress;
-  return refersToStore(before) ? storesIn(before) !== storesIn(wanted) : leadsToData(name, before);
+  return kind !== 'value' || before === undefined ? hasOwnAddress : replacesAddress(name, before, wanted);
 }

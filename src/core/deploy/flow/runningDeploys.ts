@@ -36,7 +36,8 @@ export class RunningDeploys {
     try {
       parts.changed();
       return await parts.operations.beside(cluster.id, context.signal, async (signal) => {
-        const run = await parts.runner.open(cluster.id, signal);
+        const approver = questions.approverFor?.(cluster) ?? context.approver;
+        const run = { ...(await parts.runner.open(cluster.id, signal)), approver };
         const keyOf = (app: string): string => `withoutEnvFiles/${cluster.id}/${app}`;
         const questionsOf = (app: string) => {
           const release = workspace?.get(keyOf(app));

@@ -7,7 +7,7 @@ import { readMember } from '../guess/facts/member';
 import { openProject, type Project } from '../guess/facts/project';
 import { findWorkspaceRoot, readerOfWorkspace } from '../guess/facts/workspace';
 import { recognize } from '../guess/frameworks/frameworks';
-import { findBucketClient, findStore, findUploads, STICKY } from '../guess/frameworks/libraries';
+import { findBucketClient, findStore, findUploads, SCHEDULERS, STICKY } from '../guess/frameworks/libraries';
 import { findIgnoredRequests } from '../guess/facts/ignoredRequests';
 import { refuseWithoutSiblings } from '../guess/facts/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicValues';
@@ -30,6 +30,8 @@ export interface PreparedFolder extends WithoutIgnored {
   readonly unreadableFiles: string[];
   readonly appJson: string;
   readonly stickyLibrary: string | undefined;
+  /** A library whose timers no pause stops. */
+  readonly scheduler: string | undefined;
   readonly uploads?: string | undefined;
   readonly schemaHash?: string | undefined;
 }
@@ -137,6 +139,7 @@ export async function packFolder(
     unreadableFiles,
     appJson,
     stickyLibrary,
+    scheduler: findPackage(code, SCHEDULERS)?.sign,
     uploads,
     schemaHash: (await hashSchema(project, code)) ?? (await hashSharedSchema(folders, folder, place)),
     port: readPorts(dockerfile, true).port,

@@ -23,8 +23,7 @@ import { withMemberContext } from '../guess/facts/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
-import { eraseOnOrder, type MayErase } from '../../model/cluster/diskLoss';
-import { compareCommits } from './compareCommits';
+import { readCommit } from './readCommit';
 
 /** It has `advice` if the app does not work and its output shows why. */
 export interface Deployed extends Released, Partial<Advice> {
@@ -48,10 +47,6 @@ export interface Deployed extends Released, Partial<Advice> {
 
 export interface AppDeploy {
   readonly deploy: Deploy;
-  /** Names the work that this deploy may undo. */
-  readonly undone: string | undefined;
-  /** For each change of the deploy that replaces the app's processes. */
-  readonly mayErase: MayErase;
   /** Adds what the app's output and its files say about the cause. */
   readonly explain: (error: DeployFailure) => Promise<DeployFailure>;
   /** Waits for the app's first answer. */
@@ -107,22 +102,7 @@ export async function beginDeploy(
   const source = await fromContext(tools.folders, given);
   const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
   const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
-  const { commit, replacesImage, undone, isStale, note } = await compareCommits(
-    tools,
-    { app, source: given },
-    kept ?? {},
-    run.signal,
-  );
-  if (note !== undefined) context.write(`${note}\n`);
-  const losses: string[] = [];
-  if (undone !== undefined && context.confirmUndo === undefined) {
-    if (isStale === true && context.isForced !== true)
-      throw invalidInput(
-        `${undone} So nothing was deployed. Pull that commit, and deploy again. To replace it anyway, run Deploy This Folder in the window, or let a program pass "force": true.`,
-      );
-    losses.push(`${undone} To get that code back, roll ${app} back.`);
-  }
-  const { mayErase = eraseOnOrder(false, (text) => losses.push(text)) } = context;
+  const { commit, replacesImage } = await readCommit(tools, given, kept ?? {}, run.signal);
   return {
     deploy: {
       ...tools,
@@ -135,12 +115,6 @@ export async function beginDeploy(
       replacesImage,
       context,
     },
-    undone,
-    async mayErase(loss) {
-      if (!(await mayErase(loss))) return false;
-      context.write(`Warning: ${loss.text}\n`);
-      return true;
-    },
     async explain(error) {
       const advised = await adviseOnError(facts, error);
       if (advised.advice !== undefined || source.kind !== 'docker') return advised;
@@ -152,7 +126,7 @@ export async function beginDeploy(
       parts.changed();
       const deployed = await findAnswer(facts, released, context);
       const findings = await checkRelease(run, app, context);
-      const warnings = [warning ?? [], losses, deployed.warnings ?? [], findings.map(({ text }) => text)].flat();
+      const warnings = [warning ?? [], deployed.warnings ?? [], findings.map(({ text }) => text)].flat();
       return { ...deployed, ...(warnings.length > 0 && { warnings }), ...(findings.length > 0 && { findings }) };
     },
   };

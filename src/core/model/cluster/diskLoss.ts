@@ -1,62 +1,19 @@
-/** What a change would erase on the disks of an app's processes. Dialogs, tools, programs and pushes all get this one text. */
-import type { App, ConfigChanges } from './apps';
-import type { AppSettings } from '../apps/appSettings';
-import { isAboutData, withoutDismissed, type AppWarning } from '../apps/checks';
+/** The words for the data that a change or a node's end would erase on the disks of an app's processes. */
+import { isAboutData, type AppWarning } from '../apps/checks';
 import { invalidInput } from '../errors';
 import { joinNames } from '../format';
 import type { ClusterSnapshot } from './snapshot';
-
-/** `deploy` and `restart` always replace the processes. The others do so only if they differ from what the app has. */
-export type ProcessChange =
-  | { readonly kind: 'deploy' | 'restart' }
-  | { readonly kind: 'values'; readonly values: ConfigChanges }
-  | { readonly kind: 'settings'; readonly settings: Partial<AppSettings> }
-  | { readonly kind: 'scale'; readonly processes: App['structure'] };
-
-export interface DiskLoss {
-  readonly app: string;
-  readonly change: ProcessChange['kind'];
-  /** False: no data was seen, but not all files were checked. */
-  readonly hasData: boolean;
-  /** Whole sentences. The paths in it come from the app. */
-  readonly text: string;
-}
-
-/** A user is asked, and false cancels the change. A program has `eraseOnOrder`. */
-export type MayErase = (loss: DiskLoss) => Promise<boolean>;
 
 function nameData({ kind, subject }: AppWarning): string {
   if (kind === 'sqlite') return `the SQLite database ${subject}`;
   return `the ${kind === 'json' ? 'data' : 'uploads'} in ${subject}`;
 }
 
-export function lossOf(app: string, change: DiskLoss['change'], warnings: readonly AppWarning[]): DiskLoss | undefined {
-  const open = withoutDismissed(warnings);
-  const data = open.filter(isAboutData).map(nameData);
-  const doubts = open.filter(({ kind }) => kind === 'unchecked').map(({ text }) => text);
-  const hasData = data.length > 0;
-  if (!hasData && doubts.length === 0) return undefined;
-  const processes = change === 'scale' ? 'the processes that it stops' : 'the running processes';
-  const erases = `This ${change === 'deploy' ? 'deploy' : 'change'} erases what ${processes} have written`;
-  const first = hasData ? `${erases}: ${joinNames(data)}.` : `${erases} to their own disks.`;
-  return { app, change, hasData, text: [first, ...doubts].join(' ') };
-}
+export const describeErased = (app: string, data: readonly AppWarning[]): string =>
+  `This change erases what the processes of ${app} have written to their own disks: ${joinNames(data.map(nameData), Infinity)}.`;
 
 const HOW_TO_KEEP = "To keep that data, click the warning under the app's row in VS Code, and copy it.";
 const ORDER_OF_PROGRAM = 'pass "eraseData": true';
-
-/** For a program or a push, which can't be asked. `order` says how to allow the loss. */
-export const describeRefusal = ({ app, text }: DiskLoss, order: string): string =>
-  `${text} So ${app} keeps running as it is. ${HOW_TO_KEEP} To erase it, ${order}.`;
-
-/** For a program, which is warned of the loss unless it is refused. If the nodes can't tell and no data is known, its change goes on. */
-export const eraseOnOrder =
-  (erasesData: boolean, warn: (text: string) => unknown): MayErase =>
-  (loss) => {
-    if (loss.hasData && !erasesData) return Promise.reject(invalidInput(describeRefusal(loss, ORDER_OF_PROGRAM)));
-    warn(loss.text);
-    return Promise.resolve(true);
-  };
 
 type WithWarnings = Pick<ClusterSnapshot, 'appWarnings' | 'processes'>;
 

@@ -1,6 +1,6 @@
 import type { Account, Region, Size } from '../machines/cloud';
 import type { ClusterSpec } from './cluster';
-import type { MayErase } from './diskLoss';
+import type { Approver } from '../gate';
 import type { ActiveFault } from '../../../../practice/src/protocol';
 import type { Obstacle } from '../obstacles';
 import type { ProviderName } from '../machines/providers';
@@ -26,8 +26,8 @@ export interface OperationContext {
   readonly onLeft?: (note: string) => void;
   /** Destroy Cluster asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
   readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
-  /** Called before a change erases what an app's processes have written to their own disks. */
-  readonly mayErase?: MayErase;
+  /** Answers the gate when the operation changes an app. Absent: a refusal fails the operation. */
+  readonly approver?: Approver | undefined;
   /** Without it, a destroy refuses a cluster that has databases or a Redis. */
   readonly deleteDatabases?: boolean;
 }

@@ -1,5 +1,6 @@
 /** What a restore keeps and shows. The extension and the agent share these rules. Times are in milliseconds since the epoch. */
 import { formatAge, formatSize, joinNames } from '../format';
+import type { Refusal } from '../gate';
 
 /** A table that is large or locked is not counted. `unknown` means that PostgreSQL has no estimate either: there are at least `rows`. */
 export interface RowCount {
@@ -55,6 +56,8 @@ export interface RestoreReview {
   readonly wontWork?: readonly string[] | undefined;
   /** The SQL files of the running release that the data has not got. An agent of protocol 9 does not look. */
   readonly lackingSql?: readonly string[] | undefined;
+  /** What the user must agree to before the switch. Absent at an old agent. */
+  readonly refusals?: readonly Refusal[] | undefined;
   /** Changes with the app's release and with each switch, after which the review is out of date. */
   readonly basis: string;
 }

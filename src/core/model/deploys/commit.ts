@@ -22,6 +22,17 @@ export interface History {
   /** Those of the released commits that git has found in its history. */
   readonly ancestors: readonly string[];
   readonly isShallow: boolean;
+  /** A push has only the app's folder, as with `git subtree push`, so its commits are not those of the repository. */
+  readonly isSubtree?: boolean | undefined;
+}
+
+/** What the sender of a deploy knows of its code. The gate compares that with the released commits. */
+export interface DeployedCommit {
+  readonly from: 'push' | 'folder' | 'image';
+  /** Absent: git is missing, or finds no commit. */
+  readonly history?: History | undefined;
+  /** The running commit for which a folder's history was searched. A push searches with the app's lock. */
+  readonly comparedWith?: string | undefined;
 }
 
 export const shortId = ({ id }: Commit): string => id.slice(0, 7);
@@ -36,7 +47,9 @@ export const isOlder = (commit: Commit, other: Commit): boolean =>
   other.firstParent === commit.id || (commit.time ?? Infinity) < (other.time ?? 0);
 
 /** A shallow clone lacks its history, but its commit still names its parent, and can't contain a newer commit. */
-export function contains({ head, ancestors, isShallow }: History, other: Commit): 'yes' | 'no' | 'unknown' {
+export function contains(history: History, other: Commit): 'yes' | 'no' | 'unknown' {
+  const { head, ancestors, isShallow, isSubtree = false } = history;
+  if (isSubtree && other.clone !== undefined) return 'unknown';
   if (ancestors.includes(other.id) || head.firstParent === other.id) return 'yes';
   return !isShallow || isOlder(head, other) ? 'no' : 'unknown';
 }

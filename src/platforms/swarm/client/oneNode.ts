@@ -27,6 +27,7 @@ import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/steps/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
 import { sendOnce } from './sharedReplies';
+import { describeRefusals } from '../../../core/model/gate';
 
 declare module '../../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -86,6 +87,10 @@ const replyOf = (node: NodeConnection): string => `the reply of the agent on ${n
 
 /** The result in the last event of a call or a stream. */
 function resultOf(node: NodeConnection, event: AgentEvent, schema: v.GenericSchema): unknown {
+  if (event.event === 'error' && event.refusals !== undefined) {
+    const { refusals } = event;
+    throw Object.assign(new AgentFailure(event.code, describeRefusals(refusals, 'api')), { refusals });
+  }
   if (event.event === 'error')
     throw new AgentFailure(event.code, event.message, event.lines, event.hasNoPort, event.diagnosis);
   const parsed = v.safeParse(schema, event.event === 'done' ? event.result : undefined);
@@ -125,7 +130,7 @@ async function sendCall<Name extends CallName>(
       target: { socketPath: SOCKET_PATH, opensAhead: true },
       method: 'POST',
       path: CALL_PATH,
-      body: { contentType: 'application/json', text: encodeRequest(name, input) },
+      body: { contentType: 'application/json', text: encodeRequest(name, input, undefined, node.approver?.consent) },
       timeoutMs,
       ...(signal === undefined ? {} : { signal }),
     })
@@ -178,7 +183,7 @@ export async function runStream<Name extends StreamName>(
   input: Input<Name>,
   { archive, by, ...options }: StreamOptions,
 ): Promise<Result<Name>> {
-  const request = encodeRequest(name, input, by);
+  const request = encodeRequest(name, input, by, node.approver?.consent);
   async function* withArchive(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     yield Buffer.from(request);
     yield* chunks;
@@ -220,6 +225,8 @@ export async function runProgram(
         if (!hasBegun) continue;
         const event = parseReply(AgentEvent, line, replyOf(node));
         if (event.event === 'done' || event.event === 'error') last ??= event;
+        else if (event.event === 'warning' && event.gate && node.approver)
+          node.approver.warn({ ...event.gate, text: event.text });
         else if (event.event !== 'alive') onEvent?.(event);
       }
     } catch (error) {

@@ -4,7 +4,7 @@ import type { CallName, StreamName } from '../../../protocol';
 
 const SHARED: readonly string[] = ['status', 'apps', 'readPlan', 'config'] satisfies CallName[];
 /** They change nothing, but each one has to look anew. */
-const LOOKS: readonly string[] = ['checkApp', 'visitApp'] satisfies CallName[];
+const LOOKS: readonly string[] = ['checkApp', 'checkChange', 'visitApp'] satisfies CallName[];
 
 /** Counts all other requests when they end. One that has failed may still have taken effect. */
 let changes = 0;

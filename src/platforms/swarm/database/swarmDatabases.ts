@@ -6,7 +6,7 @@ import type { DatabaseReading, Databases } from '../../../core/ports/database';
 import type { Run } from '../../../core/ports/step';
 import { streamChange } from '../apps/agentApps';
 import { askAllNodes, runClient } from '../apps/dataService';
-import { callAgent, callCluster, onPrimary } from '../client';
+import { callAgent, callCluster, streamCluster, onPrimary } from '../client';
 import { describeDatabase } from './describeDatabase';
 import { databaseServerSteps } from './serverSteps';
 import { swarmBackups } from '../backups/swarmBackups';
@@ -30,7 +30,7 @@ export const swarmDatabases: Databases = {
     await streamChange(run, name, { app, ...choices, ...(names && { names: [...names] }) });
   },
   async destroy(run, app) {
-    await callCluster(run, 'destroyDatabase', { app });
+    await streamCluster(run, 'destroyDatabase', { app });
   },
 
   runPsql: (run, app, input) =>

@@ -4,8 +4,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Message } from '../../../../src/agent/cluster/alertsRecord';
-import { eraseOnOrder, type DiskLoss } from '../../../../src/core/model/cluster/diskLoss';
-import { isCancelled } from '../../../../src/core/model/errors';
+import { approverOfApi, NO_CONSENT, type Verdict } from '../../../../src/core/model/gate';
+import { cancelled, isCancelled } from '../../../../src/core/model/errors';
 import { sumOfSteps } from '../../../../src/core/model/apps/traffic';
 import { startReceiver } from '../../../webhookReceiver';
 import { assertNoWarning, fixture, namesOf, waitForWarnings } from '../../checks/warnings';
@@ -27,9 +27,12 @@ export async function testSqlite(cluster: AppsCluster, t: TestContext): Promise<
   const asked: string[] = [];
   const declining = {
     ...context,
-    mayErase: async ({ text }: DiskLoss) => {
-      asked.push(text);
-      return false;
+    approver: {
+      ...approverOfApi(NO_CONSENT, () => undefined),
+      async decide({ refusals }: Verdict) {
+        asked.push(...refusals.map(({ text }) => text));
+        if (refusals.length > 0) throw cancelled();
+      },
     },
   };
   async function assertRowIsCopied(): Promise<void> {
@@ -68,10 +71,10 @@ export async function testSqlite(cluster: AppsCluster, t: TestContext): Promise<
     await assert.rejects(deploy(cluster, app, fixture('notes')), /notes\.store.*"eraseData": true/);
     await assertRowIsCopied();
     const warnings: string[] = [];
-    const ordering = { ...context, mayErase: eraseOnOrder(true, (text) => warnings.push(text)) };
-    const { release } = await deploy(cluster, app, fixture('notes'), ordering);
+    const approver = approverOfApi({ ...NO_CONSENT, lifted: ['erasesFiles'] }, ({ text }) => warnings.push(text));
+    const { release } = await deploy(cluster, app, fixture('notes'), { ...context, approver });
     assert.equal(release, 3);
-    assert.match(warnings.join(), /^This deploy erases .* the SQLite database \/app\/notes\.store\.$/);
+    assert.match(warnings.join(), /^This change erases .* the SQLite database \/app\/notes\.store\.$/);
     await waitForWarnings(cluster, app, []);
     assert.equal(alerts().length, 1);
   });
@@ -99,7 +102,7 @@ export async function testUploads(cluster: AppsCluster): Promise<void> {
   await commitFiles({});
   assert.match(await git('push', '-o', 'force', 'deis', 'main'), /\/srv\/pictures.*-o erase-data[^]*exit 1$/);
   const output = await git('push', '-o', 'erase-data', 'deis', 'main');
-  assert.match(output, /Warning: This deploy erases .* the uploads in \/srv\/pictures\.[^]*Released v2[^]*exit 0$/);
+  assert.match(output, /Warning: This change erases .* the uploads in \/srv\/pictures\.[^]*Released v2[^]*exit 0$/);
 
   await visit(`${address}/add`);
   const [{ folder: path = '' } = {}] = await waitForWarnings(cluster, 'photos', ['uploads /srv/pictures']);

@@ -1,6 +1,6 @@
 /** Adds the stores of a deploy, when its builds have passed. Each step skips what exists, so it can run again after a failure. */
 import { addWanted } from '../../../database/addWanted';
-import type { MayErase } from '../../../model/cluster/diskLoss';
+import type { Approver } from '../../../model/gate';
 import type { Built } from '../../../ports/apps';
 import type { NewStore } from '../../file/proposal';
 import type { Rollout } from '../../release/rollout';
@@ -10,20 +10,20 @@ import type { Flow } from './flow';
 
 /** A store that is added to a running app makes a release of its own. */
 interface Owner extends AppInCluster {
-  readonly mayErase: MayErase;
+  readonly approver: Approver | undefined;
 }
 
 /** It asks only about data that exists, and about a bucket. */
 export async function addStores(
   flow: Flow,
   { request, stores = [] }: Deployment,
-  { mayErase, report }: Rollout,
+  { approver, report }: Rollout,
   images: readonly Built[],
 ): Promise<void> {
   if (request.isWholeFolder) report('Preparing the release');
   const { cluster } = request;
   for (const store of stores) {
-    const owner = { cluster, app: store.app, mayErase };
+    const owner = { cluster, app: store.app, approver };
     if (store.kind === 'database') await addDatabases(flow, owner, store);
     if (store.kind === 'redis') await addRedis(flow, owner);
     if (store.kind === 'folder') await addFolder(flow, owner, store.path, images);
@@ -35,7 +35,7 @@ async function addDatabases(
   owner: Owner,
   { names, hasVector }: NewStore & { kind: 'database' },
 ): Promise<void> {
-  const { cluster, app, mayErase } = owner;
+  const { cluster, app, approver } = owner;
   const plan = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
     databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
   );
@@ -44,7 +44,7 @@ async function addDatabases(
   if (wanted.length > 0) {
     await questions.confirmDatabases(owner, plan, wanted);
     await display.step(`Adding a database to ${app}`, (context) =>
-      addWanted(databases, cluster.id, plan, wanted, { ...context, mayErase }),
+      addWanted(databases, cluster.id, plan, wanted, { ...context, approver }),
     );
   }
   if (hasVector)
@@ -54,7 +54,7 @@ async function addDatabases(
 }
 
 async function addRedis({ display, questions, redis }: Flow, owner: Owner): Promise<void> {
-  const { cluster, app, mayErase } = owner;
+  const { cluster, app, approver } = owner;
   const { existing, hasOwnValue } = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
     redis.plan(cluster.id, app, signal),
   );
@@ -62,7 +62,7 @@ async function addRedis({ display, questions, redis }: Flow, owner: Owner): Prom
   if (inherit) await questions.confirmKeptRedis(owner);
   // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
   await display.step(`Adding Redis to ${app}`, (context) =>
-    redis.add(cluster.id, app, { ...context, mayErase }, { inherit, replace: hasOwnValue }),
+    redis.add(cluster.id, app, { ...context, approver }, { inherit, replace: hasOwnValue }),
   );
 }
 
@@ -72,12 +72,12 @@ async function addFolder(
   path: string,
   images: readonly Built[],
 ): Promise<void> {
-  const { cluster, app, mayErase } = owner;
+  const { cluster, app, approver } = owner;
   const request = { app, path, storage: await questions.chooseStorage(owner) };
   const prepared = images.find((image) => image.app === app)?.id;
   const add = (inherit: boolean) =>
     display.step(`Adding a shared folder to ${app}`, (context) =>
-      apps.folders.add(cluster.id, { ...request, inherit, prepared }, { ...context, mayErase }),
+      apps.folders.add(cluster.id, { ...request, inherit, prepared }, { ...context, approver }),
     );
   let added = await add(false);
   if (added.existing !== undefined) {

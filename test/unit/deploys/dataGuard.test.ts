@@ -11,8 +11,8 @@ import { setConfig } from '../../../src/ui/apps/setConfig';
 import { Target } from '../../../src/ui/target';
 import { updateNodes } from '../../../src/ui/upkeep/updateNodes';
 import { openEditorOn } from './codingAgent';
-import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
-import { BROKEN, MemoryCluster } from './memoryCluster';
+import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
+import { MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]';
 const DATABASE = { kind: 'sqlite', subject: '/app/shop.db', text: '' };
@@ -32,14 +32,16 @@ async function withData(t: TestContext, files: Files = {}) {
   return { cluster, computer, code: () => cluster.running('shop')?.code };
 }
 
+const dismiss = ({ core }: Computer) =>
+  core.ask(CLUSTER, 'checks', 'dismissWarning', { app: 'shop', ...DATABASE, isDismissed: true }, CONTEXT);
+
 describe('The data on the disks of processes', () => {
   for (const [kind, files] of Object.entries({ 'one Dockerfile': {}, 'a plan': compose('euros') }))
-    it(`is asked about after the build of ${kind}, and again for each try`, async (t) => {
+    it(`is asked about before the build of ${kind}, and again for each try`, async (t) => {
       const { cluster, computer, code } = await withData(t, files);
-      computer.write({ [BROKEN]: '' });
-      assert.equal(textOf(await computer.deploy('', answering('Erase')), 'dialog'), '');
+      await computer.deploy();
+      assert.equal(cluster.builds, 1);
 
-      computer.remove(BROKEN);
       cluster.before('releasePrepared', () => Promise.reject(new Error('The release fails.')));
       assert.match(textOf(await computer.deploy('', answering('Erase')), 'dialog'), ERASES);
       assert.match(textOf(await computer.deploy(), 'dialog'), ERASES);
@@ -58,17 +60,17 @@ describe('The data on the disks of processes', () => {
     assert.equal(code(), 'old');
   });
 
-  it('is copied by Copy and Deploy while the old processes still run', async (t) => {
-    const { computer, code } = await withData(t);
+  it('is copied by Copy and Deploy after the build, while the old processes still run', async (t) => {
+    const { cluster, computer, code } = await withData(t);
     Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(computer.home)] });
     t.after(() => Reflect.deleteProperty(vscode.window, 'showOpenDialog'));
     const copiedFrom: unknown[] = [];
     t.mock.method(computer.core.apps, 'saveData', async () => {
-      copiedFrom.push(code());
+      copiedFrom.push(code(), cluster.builds);
       return { folder: computer.home, files: 1, warnings: [] };
     });
     await computer.deploy('', answering('Copy and Deploy'));
-    assert.deepEqual(copiedFrom, ['old']);
+    assert.deepEqual(copiedFrom, ['old', 2]);
     assert.equal(code(), 'new');
   });
 
@@ -112,17 +114,6 @@ describe('The data on the disks of processes', () => {
     assert.equal(code(), 'new');
   });
 
-  it('is asked about if the look fails, but not if the user has dismissed it', async (t) => {
-    const { cluster, computer, code } = await withData(t);
-    cluster.refuseOnce('checkApp', 'shop');
-    assert.match(textOf(await computer.deploy(), 'dialog'), /may have a database .* did not answer/);
-    assert.equal(code(), 'old');
-
-    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
-    await computer.deploy();
-    assert.equal(code(), 'new');
-  });
-
   it('stops a program without eraseData, but only at a change that ends processes', async (t) => {
     const { computer, code } = await withData(t);
     const warningOf = async (command: typeof setConfig, args: object) =>
@@ -148,7 +139,7 @@ describe('The data on the disks of processes', () => {
 
   it('stops every tool of a coding agent, which may run without a confirmation', async (t) => {
     const { cluster, computer, code } = await withData(t);
-    await computer.setConfig('shop', { COLOUR: 'teal' });
+    await computer.call(setConfig, { app: 'shop', values: { COLOUR: 'teal' }, eraseData: true });
     const { useTool } = await openEditorOn(t, computer);
     for (const [tool, input] of Object.entries({
       deis_deploy: {},
@@ -159,21 +150,18 @@ describe('The data on the disks of processes', () => {
       assert.match((await useTool(tool, { ...input, eraseData: true })).text, /shop\.db[^]*Only the user/, tool);
     assert.deepEqual([code(), cluster.record('shop').releases.length], ['old', 2]);
 
-    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
+    await dismiss(computer);
     await useTool('deis_deploy');
     assert.equal(code(), 'new');
   });
 
-  it('does not stop a program if it is dismissed, or if nothing is known and the look fails', async (t) => {
-    const { cluster, computer, code } = await withData(t);
-    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
-    await computer.deployAsProgram('shop', '', {});
+  it('stops neither a user nor a program if it is dismissed', async (t) => {
+    const { computer, code } = await withData(t);
+    await dismiss(computer);
+    await computer.deploy();
     assert.equal(code(), 'new');
-
-    cluster.warnings = [];
     computer.write({ code: 'newer' });
-    cluster.refuseOnce('checkApp', 'shop');
-    assert.match(textOf(await computer.deployAsProgram('shop', '', {})), /did not answer/);
+    await computer.deployAsProgram('shop', '', {});
     assert.equal(code(), 'newer');
   });
 
@@ -198,15 +186,8 @@ describe('The data on the disks of processes', () => {
     await assert.rejects(computer.call(updateNodes, { confirmed: true }), /shop keeps .*"eraseData": true/);
   });
 
-  it('stops a push once its build has passed, unless it has -o erase-data', async (t) => {
-    const { cluster, computer, code } = await withData(t);
-    const [node] = cluster.nodes.nodes;
-    node.report.containers = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 1, state: 'up' }];
-    node.writtenData = [{ kind: 'sqlite', path: '/app/shop.db', holdsCode: false }];
-    await cluster.nodes.pass(2);
-    computer.write({ [BROKEN]: '' });
-    assert.doesNotMatch(textOf(await computer.push('shop')), ERASES);
-    computer.remove(BROKEN);
+  it('stops a push unless it has -o erase-data', async (t) => {
+    const { computer, code } = await withData(t);
     t.after(() => Reflect.deleteProperty(process.env, 'GIT_PUSH_OPTION_0'));
     for (const option of ['', 'force']) {
       process.env['GIT_PUSH_OPTION_0'] = option;

@@ -7,6 +7,11 @@ import { redisCommands } from '../../../src/ui/redis/commands';
 import { Target } from '../../../src/ui/target';
 import { answering, CLUSTER, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
+import { GATE_NEED } from '../../../src/protocol/gate';
+import { rollBack } from '../../../src/ui/apps/rollBack';
+import { scaleApp } from '../../../src/ui/apps/scale';
+import { setConfig } from '../../../src/ui/apps/setConfig';
+import { deployApp } from '../../../src/ui/deploy/deploy';
 
 async function shop(t: TestContext) {
   const cluster = await MemoryCluster.start(t);
@@ -66,14 +71,51 @@ describe('An agent at the floor', () => {
     assert.match(await offer(), /can still lose the last writes.*Repair Cluster/);
   });
 
-  it('takes a deploy, and stops no push at another node', async (t) => {
+  it('stops neither a deploy nor a push at another node', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);
-    cluster.version = OLDEST_AGENT;
     await setThirdAgent(OLDEST_AGENT);
     await computer.deployAsProgram('shop');
     assert.equal(cluster.running('shop')?.code, 'two');
     computer.write({ code: 'three' });
     await computer.push('shop');
     assert.equal(cluster.running('shop')?.code, 'three');
+  });
+});
+
+describe('A cluster in which no agent has the gate', () => {
+  async function beforeGate(t: TestContext) {
+    const all = await shop(t);
+    all.cluster.version = GATE_NEED.version - 1;
+    all.cluster.warnings = [{ kind: 'sqlite', subject: '/app/shop.db', text: '' }];
+    return all;
+  }
+
+  it('offers the update for a deploy, a variable and scaling down', async (t) => {
+    const { cluster, computer } = await beforeGate(t);
+    for (const [command, args] of [
+      [deployApp, { folder: computer.folder }],
+      [setConfig, { values: { A: '2' } }],
+      [scaleApp, { processes: { web: 1 } }],
+    ] as const)
+      await assert.rejects(computer.call(command, { app: 'shop', ...args, eraseData: true }), {
+        remedy: 'updateAgents',
+      });
+    assert.equal(cluster.builds, 1);
+  });
+
+  it('scales up', async (t) => {
+    const { cluster, computer } = await beforeGate(t);
+    await computer.call(scaleApp, { app: 'shop', processes: { web: 4 } });
+    assert.equal(cluster.record('shop').scale['web'], 4);
+  });
+
+  it('rolls back after a question that names the known data', async (t) => {
+    const { cluster, computer } = await beforeGate(t);
+    await assert.rejects(computer.call(rollBack, { app: 'shop', release: 1 }), /shop\.db.*"eraseData": true/);
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop', release: 1 });
+    assert.match(textOf(await computer.run(rollBack, row, answering('Roll')), 'dialog'), /shop\.db/);
+    assert.equal(cluster.record('shop').releases.length, 2);
+    await computer.run(rollBack, row, answering('Roll', 'Erase'));
+    assert.equal(cluster.record('shop').releases.length, 3);
   });
 });

@@ -39,7 +39,7 @@ async function deployed(t: TestContext, { writesAppFile = true } = {}) {
 }
 
 const ROW = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
-const DEPLOY = 'apps+config+readPlan+status stream apps+status checkApp stream apps+status visitApp checkApp';
+const DEPLOY = 'apps+config+readPlan+status checkChange stream status stream apps+status visitApp checkApp';
 
 describe('The requests to the cluster', () => {
   for (const writesAppFile of [true, false])
@@ -73,12 +73,12 @@ describe('The requests to the cluster', () => {
   it('Scale reads once before its question, and once after it', async (t) => {
     const { cluster, computer } = await deployed(t);
     const requests = await requestsOf(t, cluster, () => computer.run(scaleApp, ROW, answering('1')));
-    assert.equal(requests, 'apps+status apps checkApp status stream');
+    assert.equal(requests, 'apps+status status stream');
   });
 
   it('Set App Configuration repeats no request', async (t) => {
     const { cluster, computer } = await deployed(t);
     const requests = await requestsOf(t, cluster, () => computer.call(setConfig, { app: 'shop', values: { A: 'b' } }));
-    assert.equal(requests, 'apps config checkApp status stream');
+    assert.equal(requests, 'status stream');
   });
 });

@@ -26,6 +26,7 @@ function forgettingAfter(questions: DeployQuestions, replies: Replies): DeployQu
   const forget = (): void => replies.clear();
   return {
     ...notingAnswers(questions, forget),
+    approverFor: questions.approverFor,
     duringRollout: (where) => notingAnswers(questions.duringRollout(where), forget),
     // Every deploy calls it, but it seldom has to ask.
     async completeSource(...words) {

@@ -1,0 +1,197 @@
+/** Every rule of the gate through every entrance. A sender who can't be asked does exactly what the refusal says. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { RULE_CODES, type RuleCode } from '../../../src/core/model/gate';
+import { setConfig } from '../../../src/ui/apps/setConfig';
+import { changeValues } from '../../../src/ui/calls/changeValues';
+import { openEditorOn } from './codingAgent';
+import { answering, Computer, textOf } from './computer';
+import { MemoryCluster } from './memoryCluster';
+import { openTerminal } from './terminal';
+
+const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
+const fileWith = (env: object) => ({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env } } }) });
+const [OLD, NEW] = ['mysql://shop:secret@old.example/shop', 'mysql://shop:secret@new.example/shop'];
+
+/** The app runs the code `old`, and the folder has the code `new`. */
+async function openShop(t: TestContext) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster);
+  computer.commit({ Dockerfile, code: 'old', ...fileWith({ STORE_URL: OLD }) });
+  await computer.deployAsProgram('shop');
+  computer.commit({ code: 'new' });
+  return { t, cluster, computer, release: () => cluster.record('shop').releases[0]?.version };
+}
+type Shop = Awaited<ReturnType<typeof openShop>>;
+
+interface Case {
+  readonly arrange: (shop: Shop) => Promise<unknown> | void;
+  readonly cause: RegExp;
+  /** The editor's button. */
+  readonly button: string;
+  /** A change of variables that the rule refuses too. */
+  readonly values?: Record<string, string>;
+}
+
+/** `terminal.test.ts` has the rule that judges only restores. */
+const CASES: Record<Exclude<RuleCode, 'workRuns'>, Case> = {
+  erasesFiles: {
+    arrange: ({ cluster }) => cluster.write('shop', { kind: 'sqlite', path: '/app/shop.db' }),
+    cause: /erases .*\/app\/shop\.db/,
+    button: 'Erase',
+    values: { COLOUR: 'teal' },
+  },
+  leavesData: {
+    arrange: ({ computer }) => computer.write(fileWith({ STORE_URL: NEW })),
+    cause: /STORE_URL.* reaches its data/,
+    button: 'Replace',
+    values: { STORE_URL: NEW },
+  },
+  staleCommit: {
+    async arrange({ computer }) {
+      await computer.push('shop');
+      computer.git('reset', '--hard', 'HEAD~');
+    },
+    cause: /does not contain commit/,
+    button: 'Deploy Anyway',
+  },
+};
+
+/** Each makes the change, and gives what it was told. `refusal` is the message whose first option it adds. */
+type Send = (shop: Shop, given: Case, refusal?: string) => Promise<string>;
+
+const argumentIn = (refusal = ''): object =>
+  JSON.parse(`{${/pass ("\w+": (?:true|"[\w,-]+"))/.exec(refusal)?.[1] ?? ''}}`) as object;
+const messageOf = (result: Promise<unknown>) => result.then(() => '', String);
+
+const WITH_OPTIONS: Record<string, Send> = {
+  'the API (deploy)': async ({ computer }, _, refusal) =>
+    textOf(await computer.deployAsProgram('shop', '', argumentIn(refusal)), 'error'),
+  'the API (variables)': ({ computer }, { values }, refusal) =>
+    messageOf(computer.call(setConfig, { app: 'shop', values, ...argumentIn(refusal) })),
+  async 'a push'({ computer }, _, refusal = '') {
+    process.env['GIT_PUSH_OPTION_0'] = /with -o (\S+)\./.exec(refusal)?.[1] ?? '';
+    try {
+      return textOf(await computer.push('shop'), 'error');
+    } finally {
+      delete process.env['GIT_PUSH_OPTION_0'];
+    }
+  },
+  async 'the terminal (variables)'({ cluster }, { values = {} }, refusal = '') {
+    const lines = Object.entries(values).map(([name, value]) => `${name}=${value}\n`);
+    const flag = /with (--[^.]+)\./.exec(refusal)?.[1] ?? '';
+    const { code, stderr } = await (await openTerminal(cluster)).deis(`config:set -a shop ${flag}`, lines.join(''));
+    return code === 0 ? '' : stderr;
+  },
+};
+
+const EDITOR: Record<string, (shop: Shop, given: Case, ...answers: string[]) => Promise<string>> = {
+  'the editor (deploy)': async ({ computer }, { values }, ...answers) =>
+    // The dialog of a changed deis.jsonc is the question about its variables.
+    textOf(
+      await computer.deploy('', answering(...(values?.['STORE_URL'] && answers[0] ? ['Apply'] : answers))),
+      'dialog',
+    ),
+  async 'the editor (variables)'({ computer }, { values = {} }, ...answers) {
+    const found = { core: computer.core, cluster: computer.core.snapshot(), app: 'shop' } as never;
+    return textOf(await computer.run((_, call) => changeValues(call, found, values), undefined, answering(...answers)));
+  },
+};
+
+const TOOLS = { 'a chat tool (deploy)': 'deis_deploy', 'a chat tool (variables)': 'deis_setValues' };
+
+describe('The gate', () => {
+  it('has a case for each rule', () =>
+    assert.deepEqual([...Object.keys(CASES), 'workRuns'].sort(), [...RULE_CODES].sort()));
+
+  for (const [code, given] of Object.entries(CASES)) {
+    const forEach = <T>(
+      entrances: Record<string, T>,
+      title: string,
+      test: (shop: Shop, entrance: T) => Promise<void>,
+    ) => {
+      for (const [name, entrance] of Object.entries(entrances))
+        if (given.values !== undefined || !name.includes('variables'))
+          it(`${code}: ${name} ${title}`, async (t) => {
+            const shop = await openShop(t);
+            await given.arrange(shop);
+            await test(shop, entrance);
+          });
+    };
+    async function assertRefused({ cluster, release }: Shop, send: () => Promise<string>): Promise<string> {
+      const before = [release(), cluster.builds];
+      const refusal = await send();
+      assert.match(refusal, given.cause);
+      assert.deepEqual([release(), cluster.builds], before);
+      return refusal;
+    }
+
+    forEach(
+      WITH_OPTIONS,
+      'is refused before a build, and goes on with the option that it is told',
+      async (shop, send) => {
+        const before = shop.release();
+        const refusal = await assertRefused(shop, () => send(shop, given));
+        assert.doesNotMatch(refusal, /secret/);
+        assert.equal(await send(shop, given, refusal), '');
+        assert.notEqual(shop.release(), before);
+      },
+    );
+
+    forEach(EDITOR, 'asks before a build, and only once', async (shop, send) => {
+      const before = shop.release();
+      await assertRefused(shop, () => send(shop, given));
+      await send(shop, given, given.button);
+      assert.notEqual(shop.release(), before);
+    });
+
+    forEach(TOOLS, 'is sent to the user', async (shop, tool) => {
+      const { useTool } = await openEditorOn(shop.t, shop.computer);
+      const input = tool === 'deis_deploy' ? {} : { values: given.values };
+      const all = { ...input, eraseData: true, force: true, replaceAddress: true };
+      const refusal = await assertRefused(shop, async () => (await useTool(tool, all)).text);
+      assert.match(refusal, /Ask the user/);
+      assert.doesNotMatch(refusal, /pass "/);
+    });
+  }
+
+  for (const [name, send] of Object.entries(WITH_OPTIONS))
+    it(`lets ${name} dismiss exactly the files that it was shown, for good`, async (t) => {
+      const shop = await openShop(t);
+      const given = CASES.erasesFiles;
+      const dismissalIn = (refusal: string): string => refusal.slice(refusal.indexOf('To dismiss'));
+      await given.arrange(shop);
+      const first = dismissalIn(await send(shop, given));
+      await shop.cluster.write(
+        'shop',
+        { kind: 'sqlite', path: '/app/shop.db' },
+        { kind: 'uploads', path: '/app/media' },
+      );
+      const second = await send(shop, given, first);
+      assert.match(second, /shop\.db.*\/app\/media/);
+      assert.equal(await send(shop, given, dismissalIn(second)), '');
+      shop.computer.write({ code: 'newer' });
+      assert.equal(await send(shop, { ...given, values: { COLOUR: 'red' } }), '');
+      assert.equal(shop.release(), 3);
+    });
+
+  it('asks the editor again only about files that appear during the build, and keeps that build', async (t) => {
+    const { cluster, computer } = await openShop(t);
+    const database = { kind: 'sqlite', path: '/app/shop.db' };
+    await cluster.write('shop', database);
+    cluster.before('releasePrepared', () => cluster.write('shop', database, { kind: 'uploads', path: '/app/media' }));
+    const questions = (await computer.deploy('', answering('Erase', 'Erase'))).filter(({ kind }) => kind === 'dialog');
+    assert.deepEqual(
+      questions.map(({ text }) => text.includes('/app/media')),
+      [false, true],
+    );
+    assert.deepEqual([cluster.running('shop')?.code, cluster.builds], ['new', 2]);
+  });
+
+  it('lets the password of an outside database change', async (t) => {
+    const { computer } = await openShop(t);
+    await computer.setConfig('shop', { DB_PASSWORD: 'first' });
+    await computer.setConfig('shop', { STORE_URL: OLD.replace('secret', 'rotated'), DB_PASSWORD: 'second' });
+    await assert.rejects(computer.setConfig('shop', { DB_PASSWORD: null }), /DB_PASSWORD.*"replaceAddress"/);
+  });
+});

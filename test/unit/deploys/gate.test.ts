@@ -18,7 +18,7 @@ async function openShop(t: TestContext) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster);
   computer.commit({ Dockerfile, code: 'old', ...fileWith({ STORE_URL: OLD }) });
-  await computer.deployAsProgram('shop');
+  await computer.deploy('', answering('Deploy'));
   computer.commit({ code: 'new' });
   return { t, cluster, computer, release: () => cluster.record('shop').releases[0]?.version };
 }

@@ -60,14 +60,14 @@ describe('The requests to the cluster', () => {
     const requests = await requestsOf(t, cluster, async () =>
       assert.match(textOf(await computer.deploy('', answering('Apply'))), /COLOR/),
     );
-    assert.match(requests, /^apps apps\+config\+readPlan\+status apps\+status readPlan stream /);
+    assert.match(requests, /^apps apps\+config\+readPlan\+status apps\+status readPlan checkChange stream /);
   });
 
   it("a program's deploy reads again too, because a coding agent's user may be asked for a value", async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env: { COLOR: 'red' } } } }) });
     const requests = await requestsOf(t, cluster, () => computer.deployAsProgram('shop'));
-    assert.match(requests, /^apps\+config\+readPlan\+status apps\+status readPlan stream /);
+    assert.match(requests, /^apps\+config\+readPlan\+status apps\+status readPlan checkChange stream /);
   });
 
   it('Scale reads once before its question, and once after it', async (t) => {

@@ -1,6 +1,7 @@
 /** The lines in which a user reads what a deploy with a deis.jsonc does. */
 import type { FileProposal, ProposedChange } from '../../core/deploy/file/proposal';
 import type { ChangeLine } from './askAboutEdits';
+import { replacesData } from '../../core/deploy/file/risks';
 
 /** The order in which things happen. What becomes public and what runs is never minor. */
 const STEPS: Readonly<Record<ProposedChange['kind'], 'major' | 'minor'>> = {
@@ -39,7 +40,11 @@ export function listChanges({ app, changes }: FileProposal, commands: readonly s
     .toSorted((a, b) => apps.indexOf(a.app) - apps.indexOf(b.app) || stepOf(a) - stepOf(b))
     .map(({ kind, text, isRefused, difference, ...change }) => ({
       text: `${isOfOne ? '' : `${change.app}: `}${text}.`,
-      isMinor: STEPS[kind] === 'minor' && isRefused !== true && difference?.verdict !== 'conflict',
+      isMinor:
+        STEPS[kind] === 'minor' &&
+        isRefused !== true &&
+        difference?.verdict !== 'conflict' &&
+        (difference === undefined || !replacesData(difference)),
     }));
   return [...lines, ...commands.map((text) => ({ text, isMinor: false }))];
 }

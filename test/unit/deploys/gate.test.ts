@@ -11,7 +11,7 @@ import { openTerminal } from './terminal';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
 const fileWith = (env: object) => ({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env } } }) });
-const [OLD, NEW] = ['mysql://shop:secret@old.example/shop', 'mysql://shop:secret@new.example/shop'];
+const [OLD, NEW] = ['mysql://seller:secret@old.example/orders', 'mysql://seller:secret@new.example/orders'];
 
 /** The app runs the code `old`, and the folder has the code `new`. */
 async function openShop(t: TestContext) {

@@ -27,12 +27,7 @@ const DISMISSAL = { kind: 'uploads', subject: '/uploads', isDismissed: true };
 /** Gives the deploy's output. */
 async function deployInner(cluster: OpenCluster): Promise<string> {
   let output = '';
-  await deploy(
-    cluster,
-    INNER,
-    { ...SOURCE, counts: { web: 1 } },
-    { write: (text) => void (output += text) },
-  );
+  await deploy(cluster, INNER, { ...SOURCE, counts: { web: 1 } }, { write: (text) => void (output += text) });
   return output;
 }
 

@@ -39,6 +39,8 @@ import {
 import { backUpNotes, raiseAlert, readNotes, SITE, siteWith } from './site';
 
 const USER = 'last-release';
+/** It has no processes during the update, which they would only make slower. */
+const LATER = 'later';
 const NODES = ['last-1', 'last-2', 'last-3'] as const;
 
 /** The jobs and alerts come before the database, so that their timers run while it is set up. */
@@ -57,6 +59,8 @@ async function createWith(release: Operator, bucket: Bucket, story: TestContext)
   const blog = await setUpBlog(old);
   await setUpPrivateApp(old);
   await deployGallery(old, bucket);
+  await deploy(old, LATER, { ...siteOf('first'), counts: { web: 0 } });
+  await release.apps.setConfig(id, LATER, { COLOUR: 'teal' }, context);
   const backup = await backUpNotes(old, bucket);
   await Promise.all([witness.waitForRun(0), alert.waitUntilSent()]);
   return { id, witness, alert, shop, blog, backup };
@@ -72,11 +76,16 @@ async function destroyCluster(): Promise<void> {
   }
 }
 
-/** The app gets no processes, which would only make the update slower. */
-async function assertReleases(cluster: OpenCluster): Promise<void> {
-  await deploy(cluster, 'later', { ...siteOf('built'), counts: { web: 0 } });
-  const { output } = await cluster.operator.apps.run(cluster.id, 'later', 'cat /www/index.html', context);
-  assert.equal(output.trim(), 'built');
+const readLater = async ({ operator, id }: OpenCluster): Promise<string> =>
+  (await operator.apps.run(id, LATER, 'echo $(cat /www/index.html) $COLOUR', context)).output.trim();
+
+/** The old agents have no gate, so only what an outage needs works. */
+async function assertWorksBeforeUpdate(cluster: OpenCluster): Promise<void> {
+  const { operator, id } = cluster;
+  await assert.rejects(deploy(cluster, LATER, siteOf('built')), { remedy: 'updateAgents' });
+  await operator.apps.rollBack(id, LATER, 1, context);
+  assert.equal(await readLater(cluster), 'first');
+  await operator.apps.scale(id, LATER, { web: 0 }, context);
 }
 
 async function assertBackupIsSeen(cluster: OpenCluster): Promise<void> {
@@ -170,7 +179,9 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
   await story.test('follows the recorded deis.jsonc of a site with the old agents', () =>
     assertShopNeedsNoQuestion(cluster, shop),
   );
-  await story.test('releases an app with the old agents', () => assertReleases(cluster));
+  await story.test('rolls back with the old agents, and offers their update for a deploy', () =>
+    assertWorksBeforeUpdate(cluster),
+  );
   await story.test('shows the requests and logs of the old agents', () => assertHasTraffic(cluster, openedAt));
   await story.test('sees a backup that an old agent takes, so that an update can wait for it', () =>
     assertBackupIsSeen(cluster),

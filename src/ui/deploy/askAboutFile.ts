@@ -16,36 +16,12 @@ import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Services } from '../calls/services';
-import { showInfo, showInputBox } from '../dialogs';
+import { showInfo } from '../dialogs';
 import { APPLY, askAboutChanges, WITHOUT } from './askAboutEdits';
+import { askForSecret } from './askForSecret';
 import { listChanges } from './listChanges';
 
 const KEEP = 'Deploy, but Keep What the App Has';
-
-const WITHHELD = { example: 'is only an example, which others know too', development: 'is meant for development' };
-
-/** `own` is what the chosen .env file has for it. */
-function askForSecret(
-  rules: AppRules,
-  { app, name, canGenerate, cause: why = '' }: OpenSecret,
-  own: OwnValue | undefined,
-): Thenable<string | undefined> {
-  const otherwise = canGenerate
-    ? "generate a new one, which can't read what an earlier one has encrypted"
-    : 'deploy without it';
-  const cause = canGenerate
-    ? `${app} has a database already, whose data may need the earlier value.`
-    : own?.withheld === undefined
-      ? `${why === '' ? `${APP_FILE} asks for it` : why}.`
-      : `The value in ${own.source} ${WITHHELD[own.withheld]}.`;
-  return showInputBox({
-    title: `${name} for ${app}`,
-    prompt: `${cause} Enter the value, or leave it empty to ${otherwise}.`,
-    password: !isPublicName(name) && own?.withheld !== 'development',
-    ignoreFocusOut: true,
-    validateInput: (text) => (text === '' ? undefined : rules.configValueProblem(text, name)),
-  });
-}
 
 /** Undefined: cancelled. */
 async function askForSecrets(

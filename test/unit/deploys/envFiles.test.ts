@@ -17,10 +17,10 @@ async function deploy(t: TestContext, files: Files, user: User) {
 for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWith() }))
   describe(`The values of .env, with ${way}`, () => {
     it("ask for a password that is a copy of the example's", async (t) => {
-      const example = 'ADMIN_PASSWORD=admin123\nCOLOUR=red\n';
+      const example = 'SMTP_PASSWORD=admin123\nCOLOUR=red\n';
       const files = { ...file, '.env.example': example, '.env': example };
       const { values } = await deploy(t, files, answering('Deploy with .env', 'typed'));
-      assert.deepEqual(values, { ADMIN_PASSWORD: 'typed', COLOUR: 'red' });
+      assert.deepEqual(values, { SMTP_PASSWORD: 'typed', COLOUR: 'red' });
     });
 
     it('ask for a copy under any name that logs hide, even if the example has a mistake', async (t) => {
@@ -157,12 +157,7 @@ describe('The values that a deis.jsonc asks for', () => {
     computer.writesAppFile = false;
     await computer.deploy('', answering('with .env'));
     await computer.call(writeAppFile, { app: 'shop', folder: computer.folder });
-    for (const line of [
-      '"NODE_ENV": "production"',
-      '"DEBUG": "False"',
-      '"LOG_CHANNEL": "stderr"',
-      '"PAY_MODE": { "ask"',
-    ])
+    for (const line of ['"NODE_ENV": "production"', '"DEBUG": ""', '"LOG_CHANNEL": "stderr"', '"PAY_MODE": { "ask"'])
       assert.ok(read().includes(line), `${line} in ${read()}`);
   });
 });

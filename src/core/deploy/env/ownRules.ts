@@ -10,6 +10,15 @@ import { hostIn, isLocal } from './hosts';
 export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
   showsSecret([name, text]) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
 
+const SIGNS_LOGINS = /SECRET|JWT|SESSION|COOKIE|TOKEN|SIGN|^APP_KEY/i;
+
+/**
+ * Whether the user's value takes the place of a generated one, because her data may be readable only with it. A key that signs logins does
+ * not if it can be guessed, because anyone could then forge one.
+ */
+export const replacesGenerated = (name: string, text: string): boolean =>
+  /CRYPT|SALT/i.test(name) || !SIGNS_LOGINS.test(name) || (text.length >= 32 && !/secret|change|insecure/i.test(text));
+
 /** A list of hosts or origins can have these anywhere. */
 const ON_THIS_COMPUTER = /\blocalhost\b|\b127\.0\.0\.1\b|\bhost\.docker\.internal\b/;
 
@@ -24,6 +33,8 @@ const ON = /^(?:[1-9]|t|true|y|yes|on|enabled?|all|verbose)$|^[\w:, -]*\*[\w:,* 
 
 const OWN_MODE =
   /^(?:(?:APP|NODE|RAILS|RACK|FLASK|DJANGO|MIX|GIN|GO|ASPNETCORE|DOTNET|SPRING)_)?(?:ENV|ENVIRONMENT|MODE|PROFILES_ACTIVE)$/i;
+
+export const namesDebugMode = (name: string): boolean => DEBUG.test(name);
 
 /** As in `APP_ENV=local` or `SHOP_DEBUG=true`. */
 export const choosesDevelopment = (name: string, text: string): boolean =>

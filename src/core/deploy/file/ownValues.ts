@@ -11,7 +11,14 @@ import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { FolderReader } from '../../ports/programs';
 import { openImage } from '../dockerfile/inImage';
 import { withStage } from '../dockerfile/stages';
-import { isDebugSwitch, distinctChoices, isOnlyExample, isReadWith, pointsToThisComputer } from '../env/ownRules';
+import {
+  isDebugSwitch,
+  distinctChoices,
+  isOnlyExample,
+  isReadWith,
+  pointsToThisComputer,
+  replacesGenerated,
+} from '../env/ownRules';
 import { readConfigFile, readConfigLines, type ConfigLine, type ValueRules } from '../env/configLines';
 import { valuesIn } from '../env/envValues';
 import { EXAMPLE_FILE } from '../env/readValues';
@@ -64,6 +71,12 @@ function isFree({ declared: app, live }: Receiver, name: string): boolean {
   return !live.isReleased && app.image === undefined && !Object.hasOwn(app.env ?? {}, name) && !provided.includes(name);
 }
 
+/** An app that runs has written its data with the key that it has. */
+function awaitsGenerated({ declared: { env = {} }, live }: Receiver, name: string): boolean {
+  const value = env[name];
+  return !live.isReleased && typeof value === 'object' && value.generate !== undefined;
+}
+
 /** The values of the example files, also of one with a mistake. */
 async function readExamples(folders: FolderReader, top: string, places: readonly string[], warn: Warn) {
   const values: NamedValue[] = [];
@@ -96,11 +109,16 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
     for (const [name, { value, problem }] of 'lines' in read ? read.lines : []) {
       if (problem === undefined) known.set(name, value);
       const isAsked = secrets.some((each) => each.name === name && each.wasRemoved !== true);
-      if (Object.hasOwn(live.config, name) || !(isAsked || isFree(receiver, name))) continue;
+      const example = examples.find((each) => each[0] === name && each[1] === value)?.[1];
+      const isOwnKey =
+        awaitsGenerated(receiver, name) &&
+        value !== example &&
+        !isOnlyExample(name, value, example) &&
+        replacesGenerated(name, value);
+      if (Object.hasOwn(live.config, name) || !(isAsked || isOwnKey || isFree(receiver, name))) continue;
       // The build reads these files by itself, and a value of the app would outrank their later edits.
       const isOfBuild =
         isStatic && isPublicName(name) && asPlace(path.posix.dirname(source)) === build?.place && !isAsked;
-      const example = examples.find((each) => each[0] === name && each[1] === value)?.[1];
       const withheld = isOnlyExample(name, value, example)
         ? 'example'
         : isDebugSwitch(name, value)

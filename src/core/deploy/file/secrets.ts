@@ -24,6 +24,7 @@ export function secretsOf(
   apps: readonly DecidedApp[],
   given: GivenValues,
   fillIn: (text: string) => string,
+  onGenerated: (app: string, name: string, value: string) => void,
 ): Map<string, Record<string, string>> {
   const givenTo = (declared: NamedApp) =>
     [...(given.get(declared.name) ?? [])].filter(
@@ -41,6 +42,7 @@ export function secretsOf(
         const shape = kind === 'secret' && !values.has(name) ? shapeOf(declared, name) : undefined;
         if (shape === undefined) continue;
         const secret = shared.get(name) ?? generateSecret(shape);
+        if (!shared.has(name)) onGenerated(declared.name, name, secret);
         shared.set(name, secret);
         values.set(name, secret);
       }

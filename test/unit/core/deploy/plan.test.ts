@@ -147,7 +147,7 @@ describe('A plan', () => {
     );
     assert.deepEqual(
       [values, missing],
-      [{ DEBUG: 'False', ALLOWED_HOSTS: '${{site.host}} ${{site.localHost}}' }, ['NEEDED']],
+      [{ DEBUG: '', ALLOWED_HOSTS: '${{site.host}} ${{site.localHost}}' }, ['NEEDED']],
     );
   });
 

@@ -30,7 +30,6 @@ describe('What the user wrote wins', () => {
     const made = await planOf(t, { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) });
     assert.deepEqual(await withEnv(made), {
       ...own,
-      ENCRYPTION_KEY: { generate: { bytes: 16 } },
       SECRET_KEY: { generate: true },
     });
   });
@@ -124,12 +123,12 @@ describe('A guess never exposes or destroys', () => {
     'the code': { 'app.js': 'use(process.env.ADMIN_PASSWORD || "admin", process.env.SECRET_KEY ?? "dev")' },
   };
   for (const [title, files] of Object.entries(IN_REPOSITORY))
-    it(`generates or asks for a secret that stands in ${title}`, async (t) => {
+    it(`generates a secret that stands in ${title}`, async (t) => {
       const made = await planOf(t, files);
       const values = await withEnv(made);
       assert.deepEqual(
         [values['ADMIN_PASSWORD'], typeof values['SECRET_KEY'], made.missing],
-        [undefined, 'object', ['ADMIN_PASSWORD']],
+        [{ generate: true }, 'object', []],
       );
     });
 
@@ -260,7 +259,7 @@ describe('The plan says only what it has checked', () => {
     const valuesOf = async (code: string) =>
       (await planOf(t, { 'requirements.txt': 'rq', '.env.example': 'DEBUG=True', 'settings.py': code })).values;
     assert.deepEqual(await valuesOf('A = os.getenv("DEBUG", "") != "false"'), { DEBUG: 'false' });
-    assert.deepEqual(await valuesOf('A = read("DEBUG")'), { DEBUG: 'False' });
+    assert.deepEqual(await valuesOf('A = read("DEBUG")'), { DEBUG: '' });
     assert.deepEqual(await valuesOf('A = bool(os.getenv("DEBUG"))\nB = getenv("CACHE_REDIS_URL")'), {
       CACHE_REDIS_URL: '${{redis.url}}/15',
     });

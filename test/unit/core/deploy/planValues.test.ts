@@ -78,10 +78,10 @@ describe('A secret that the code reads', () => {
       );
     });
 
-  it('is asked for if it guards a login, or if Render would ask', async (t) => {
+  it('is generated if it guards a login, and asked for if Render would ask', async (t) => {
     const render = { 'render.yaml': 'services: [{ envVars: [{ key: MAIL_KEY, sync: false }] }]' };
-    const { missing } = await planOf(t, { ...node('process.env.ADMIN_CODE, process.env.MAIL_KEY'), ...render });
-    assert.deepEqual(missing, ['ADMIN_CODE', 'MAIL_KEY']);
+    const { values, missing } = await planOf(t, { ...node('process.env.ADMIN_CODE, process.env.MAIL_KEY'), ...render });
+    assert.deepEqual([values['ADMIN_CODE'], missing], [{ generate: true }, ['MAIL_KEY']]);
   });
 
   it('is generated only if no other service has to know it', async (t) => {

@@ -56,13 +56,17 @@ function placeholder(name: string): string {
 
 /** Assignments that let the settings load during a build. Optional values stay unset, because they may turn on a service such as S3. */
 function placeholdersFor(settings: string): string[] {
-  const names = findPythonReads(settings).flatMap(({ name, hasDefault, isRequired }) => {
+  const reads = findPythonReads(settings);
+  const names = reads.flatMap(({ name, hasDefault, isRequired }) => {
     const isNeeded = isRequired || (/SECRET_KEY|DATABASE_URL|PORT$/.test(name) && !hasDefault);
     // Settings often choose their storage of static files by DEBUG.
     return name.endsWith('DEBUG') || isNeeded ? [name] : [];
   });
   if (/\benv\.db(?:_url)?\(\)/.test(settings)) names.push('DATABASE_URL');
-  return [...new Set(names)].map((name) => `${name}=${placeholder(name)}`);
+  // Such a read may take 0 for true. The plan leaves it empty too.
+  const isPlainSwitch = (name: string): boolean =>
+    name.endsWith('DEBUG') && reads.some((read) => read.name === name && read.isRequired && !read.needsWord);
+  return [...new Set(names)].map((name) => `${name}=${isPlainSwitch(name) ? '' : placeholder(name)}`);
 }
 
 const servesStaticFiles = (settings: string): boolean =>
@@ -131,7 +135,6 @@ export const django: Framework = {
     const production = findProduction(code)?.replaceAll('/', '.');
     return {
       DJANGO_SECRET_KEY: KEY,
-      DJANGO_DEBUG: { switchTo: 'False' },
       DJANGO_ALLOWED_HOSTS: 'hosts',
       CSRF_TRUSTED_ORIGINS: 'address',
       DJANGO_CSRF_TRUSTED_ORIGINS: 'address',

@@ -1,12 +1,9 @@
 /** What the words of a name say about a secret. Any other word, such as STRIPE, may be a service that has to know it too. */
 import { isPublicName, isSecretName } from '../../../../model/apps/buildValues';
-import { consistsOf } from './valueSigns';
+import { consistsOf, guardsLogin } from '../../../env/nameWords';
 
 const OF_SIGNING =
   'JWT SESSION COOKIE CSRF TOKEN SECRET KEY SIGNING SIGN SYMMETRIC APP AUTH ACCESS REFRESH RESET PASSWORD ACTIVATION VERIFY VERIFICATION EMAIL ADMIN USER EXPRESS SERVER BACKEND MY';
-const OF_LOGIN =
-  'ADMIN SUPER USER ROOT OWNER MEMBER MEMBERSHIP CLUB INVITE FIRST INITIAL DEFAULT SEED BOOTSTRAP APP SECRET PASSWORD PASS CODE KEY TOKEN';
-
 /** The app signs its own tokens or cookies with it, as with `JWT_KEY` or `RESET_TOKEN_SECRET`. */
 export function isSigningKey(name: string): boolean {
   const isKey = /SECRET/i.test(name)
@@ -14,12 +11,6 @@ export function isSigningKey(name: string): boolean {
     : /^(?:JWT\w*|APP_)KEY$|(?:SIGNING|SYMMETRIC)_KEY$/i;
   return isKey.test(name) && consistsOf(name, OF_SIGNING);
 }
-
-/** A visitor who knows it gets more rights in the app, as with `ADMIN_PASSWORD`. */
-export const guardsLogin = (name: string): boolean =>
-  /ADMIN|SUPER|OWNER|MEMBER|CLUB|INVITE|(?:SECRET_|PASS)CODE/i.test(name) &&
-  /(?:PASSWORD|PASS|CODE|SECRET|KEY|TOKEN)$/i.test(name) &&
-  consistsOf(name, OF_LOGIN);
 
 export const looksSecret = (name: string): boolean =>
   isSecretName(name) ||

@@ -30,10 +30,8 @@ export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
   RAILS_ENV: { switchTo: 'production' },
   RACK_ENV: { switchTo: 'production' },
   FLASK_ENV: { switchTo: 'production' },
-  FLASK_DEBUG: { switchTo: '0' },
   GIN_MODE: { switchTo: 'release' },
   ASPNETCORE_ENVIRONMENT: { switchTo: 'Production' },
-  DEBUG: { switchTo: 'False' },
   ALLOWED_HOSTS: 'hosts',
   DOMAIN: 'host',
   APP_DOMAIN: 'host',
@@ -50,12 +48,6 @@ export const ownSecret = (name: string): Meaning | undefined =>
   name !== 'ACCESS_SECRET_KEY'
     ? KEY
     : undefined;
-
-/** `someThing`, `SOME_THING` and `SOMETHING` all consist of the words `SOME THING`. */
-export function consistsOf(name: string, words: string): boolean {
-  const longestFirst = words.split(' ').sort((a, b) => b.length - a.length);
-  return name.toUpperCase().replaceAll(new RegExp(`${longestFirst.join('|')}|_`, 'g'), '') === '';
-}
 
 export type Store = 'database' | 'redis';
 

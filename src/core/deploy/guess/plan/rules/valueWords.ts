@@ -8,7 +8,6 @@ export const QUESTIONS = {
   inRepository: 'Its value is in the repository, and so is no secret',
   apiAddress: 'It is the address at which the pages call their API',
   localhost: "Without it, the pages call localhost, which is each visitor's own computer",
-  guardsLogin: 'Without it, the app may let anyone log in with a default or empty value',
   optionalSecret: 'The code reads this secret. Without it, the code that needs it fails or uses a default',
   engine: 'It selects the kind of database, so it needs the value that means PostgreSQL to this app',
 };

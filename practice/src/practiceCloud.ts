@@ -27,7 +27,7 @@ export async function startPracticeCloud(
   const { state, ports, timeline } = foundation;
   const model = createModel(foundation, options);
   setUpAccounts(model.cloud, options);
-  const attachments = new Attachments(() => timeOf(timeline));
+  const attachments = new Attachments(() => timeOf(timeline), timeline);
   const server = createServer({ foundation, model, attachments, options }, report);
   ports.use(await listen(server, options.port, ports.last));
   model.cloud.firewalls.resume();

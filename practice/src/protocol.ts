@@ -142,7 +142,9 @@ const time = {
   /** Simulated time, in milliseconds since the epoch. */
   now: v.number(),
 };
-/** The reply to `PUT /practice/speed`, and a line of `GET /practice/attach`: one at each change and one each second. */
+/** A window asks for the time here several times a second. While it is late, the simulation slows down. */
+export const BEAT_PATH = '/practice/beat';
+/** The reply to a beat and to `PUT /practice/speed`, and a line of `GET /practice/attach`: one at each change and one each second. */
 export const TimeReply = v.object(time);
 export type PracticeTime = Readonly<v.InferOutput<typeof TimeReply>>;
 

@@ -4,7 +4,7 @@ import { badRequest, notFound, Refusal, unauthorized } from '../cloud/refusal';
 import { PUBLIC_PORTS } from '../network/gates';
 import type { Ledger, Profile } from '../ports';
 import type { Faults } from '../faults/faults';
-import type { PracticeInfo, PracticeNode } from '../protocol';
+import { BEAT_PATH, type PracticeInfo, type PracticeNode } from '../protocol';
 import type { Internet } from '../network/internet/internet';
 import type { VirtualTimeline } from '../time/timeline';
 import { bearerToken, readJson, replyOf, send, type Reply } from '../cloud/api/http';
@@ -12,7 +12,7 @@ import { parseAccounts } from './accounts';
 import type { Attachments } from './attachments';
 import { askInternet, isInternetPath, practiceToken } from './internet';
 import { addFault, listFaults, removeFault } from './faults';
-import { changeSpeed, timeOf } from './speed';
+import { changeSpeed, hearBeat, timeOf } from './speed';
 
 export interface ControlParts {
   readonly cloud: Cloud;
@@ -37,6 +37,7 @@ type ControlRoute = (request: IncomingMessage, url: URL) => Reply | Promise<Repl
 export function createControlHandler(parts: ControlParts, report: (error: unknown) => void) {
   const routes: Readonly<Record<string, ControlRoute>> = {
     'GET /practice/info': () => ({ status: 200, body: info(parts) }),
+    [`GET ${BEAT_PATH}`]: (_request, url) => hearBeat(parts, url.searchParams),
     'GET /practice/nodes': async (_request, url) => ({ status: 200, body: { nodes: await nodes(parts, url) } }),
     'GET /practice/ledger': () => ({ status: 200, body: bill(parts) }),
     'GET /practice/accounts': () => ({ status: 200, body: { accounts: listAccounts(parts.cloud) } }),
@@ -61,7 +62,7 @@ export function createControlHandler(parts: ControlParts, report: (error: unknow
       }
       const what = `${request.method ?? 'GET'} ${url.pathname}`;
       if (what === 'GET /practice/attach') {
-        parts.attachments.attach(request, response);
+        parts.attachments.attach(request, response, url.searchParams.get('window'));
         return;
       }
       const route = routes[what];

@@ -20,3 +20,12 @@ export function changeSpeed(parts: { timeline: VirtualTimeline; attachments: Att
   parts.attachments.announceTime();
   return { status: 200, body: timeOf(parts.timeline) };
 }
+
+export function hearBeat(parts: { timeline: Timeline; attachments: Attachments }, query: URLSearchParams): Reply {
+  const window = query.get('window');
+  const leadMs = Number(query.get('leadMs'));
+  if (window === null || !(leadMs > 0))
+    throw badRequest('A beat needs the name of its window and a positive lead. Send it as ?window=NAME&leadMs=300.');
+  parts.attachments.hearBeat(window, leadMs);
+  return { status: 200, body: timeOf(parts.timeline) };
+}

@@ -39,6 +39,8 @@ export class VirtualTimeline implements Timeline {
   #settledTurns = 0;
   #seenActivity = 0;
   #jumpsEnd: number;
+  /** The real moment from which time runs no faster than real time. */
+  #speedEnd = Infinity;
   /** Turns for which time still stands at the floor. */
   #standingTurns = 0;
   #turn: NodeJS.Immediate | undefined;
@@ -70,6 +72,13 @@ export class VirtualTimeline implements Timeline {
   changeSpeed(speed: number): void {
     this.#anchor(this.now());
     this.#speed = speed;
+    this.#arm();
+  }
+
+  /** Time keeps its speed for `ms` real milliseconds, and then runs no faster than real time. Speed `max` is not limited. */
+  keepSpeedFor(ms: number): void {
+    this.#anchor(this.#flow());
+    this.#speedEnd = this.#anchorReal + ms;
     this.#arm();
   }
 
@@ -183,9 +192,14 @@ export class VirtualTimeline implements Timeline {
     return Number.isFinite(this.#speed) ? this.#speed : IDLE_SPEED;
   }
 
+  get #lateRate(): number {
+    return Number.isFinite(this.#speed) ? Math.min(1, this.#speed) : IDLE_SPEED;
+  }
+
   #flow(): number {
     const passed = Math.min(this.realNow() - this.#anchorReal, LONGEST_PAUSE_MS);
-    return this.#anchorVirtual + passed * this.#rate;
+    const late = Math.max(0, passed - Math.max(0, this.#speedEnd - this.#anchorReal));
+    return this.#anchorVirtual + (passed - late) * this.#rate + late * this.#lateRate;
   }
 
   #anchor(virtual: number): void {
@@ -201,7 +215,8 @@ export class VirtualTimeline implements Timeline {
   #arm(): void {
     if (this.#isRunning || this.#isDisposed || this.#turn !== undefined) return;
     const next = this.#queue.peek();
-    const dueIn = next === undefined ? Infinity : (next.at - this.#flow()) / this.#rate;
+    const rate = this.realNow() < this.#speedEnd ? this.#rate : this.#lateRate;
+    const dueIn = next === undefined ? Infinity : (next.at - this.#flow()) / rate;
     this.#disarm();
     if (dueIn <= 0 || this.#canJump || this.#standingTurns > 0) {
       this.#turn = setImmediate(() => {

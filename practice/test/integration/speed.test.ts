@@ -32,6 +32,25 @@ describe('the speed of a running practice cloud', () => {
     }
   });
 
+  it('time runs no faster than real time while the beat of a window is late, and has its speed again when the window closes', async () => {
+    const now = async (): Promise<number> => Number(at((await practice.call('GET', '/practice/info')).json, 'now'));
+    await change(1_000);
+    const headers = { authorization: `Bearer ${TOKEN}` };
+    const window = get(`${practice.api}/practice/attach?window=slow`, { headers }).on('error', () => undefined);
+    await once(window, 'response');
+    assert.equal((await practice.call('GET', '/practice/beat?window=slow&leadMs=soon')).status, 400);
+    const began = performance.now();
+    const from = Number(at((await practice.call('GET', '/practice/beat?window=slow&leadMs=1')).json, 'now'));
+    const lines = await attach();
+    for (let line = 0; line < 3; line += 1) await lines.next();
+
+    const late = await now();
+    assert.ok(late - from <= 2_000 + performance.now() - began, `${late - from} ms have passed`);
+    window.destroy();
+    while ((await now()) - late < 60_000) await lines.next();
+    assert.ok(performance.now() - began < 29_000);
+  });
+
   it('PUT /practice/speed refuses what is no speed, and says what is', async () => {
     await change(5);
     for (const speed of [0, -1, 0.09, 10_001, 1e300, 'fast', '5', null, [5], undefined]) {

@@ -57,6 +57,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
   const words = outageWords(run.journal.data.spec);
   const probe = { ...run, target: prepared.target, timeout: new AdaptiveTimeout(run.provider.clock) };
   const target = await checkTarget(probe);
+  const closely = run.provider.clock.followClosely?.();
   const monitor = new Monitor({ ...prepared, run, target });
   const { databases } = run.platform;
   const rows = databases && prepared.plan.writesRows && new RowWriter(run, databases, prepared.staying);
@@ -117,6 +118,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       throw stopped(error, describeRestoredPower(nodes, left, words), left);
     }
   } finally {
+    closely?.dispose();
     await monitor.stop();
     await rows?.cleanUp();
     await entries?.cleanUp();

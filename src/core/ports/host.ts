@@ -17,6 +17,10 @@ export interface Clock {
    * Resolves early when aborted. Absent: all real time counts.
    */
   waitForAnswer?(ms: number, signal: AbortSignal): Promise<void>;
+  /** Like `AbortSignal.timeout`, but counts time as `waitForAnswer` does. Use it through `answerTimeout`. */
+  timeout?(ms: number): AbortSignal;
+  /** Until the handle is disposed, a simulated provider slows down as much as it takes to be observed every few of its seconds. */
+  followClosely?(): Disposable;
   /** True while a simulated provider as a whole is unresponsive. A call that fails then says nothing about a node. */
   isHung?(): boolean;
 }

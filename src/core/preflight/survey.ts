@@ -45,7 +45,13 @@ export async function takeSurvey(
 ): Promise<Survey> {
   context.report('Checking the account, the images and the downloads');
   const timeUp = new AbortController();
-  const timer = setTimeout(() => timeUp.abort(timedOut('no answer in time')), limitMs);
+  const done = new AbortController();
+  const { clock } = provider;
+  void (clock.waitForAnswer?.(limitMs, done.signal) ?? clock.sleep(limitMs, done.signal).catch(() => undefined)).then(
+    () => {
+      if (!done.signal.aborted) timeUp.abort(timedOut('no answer in time'));
+    },
+  );
   const signal = AbortSignal.any([context.signal, timeUp.signal]);
   setMaxListeners(0, signal);
   try {
@@ -53,7 +59,7 @@ export async function takeSurvey(
     context.signal.throwIfAborted();
     return survey;
   } finally {
-    clearTimeout(timer);
+    done.abort();
   }
 }
 

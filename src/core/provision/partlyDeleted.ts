@@ -3,6 +3,7 @@ import type { Journal } from '../model/cluster/journal';
 import { quorumSize } from '../model/quorum';
 import { createsMachines } from '../model/machines/providers';
 import type { Run } from '../ports/step';
+import { answerTimeout } from '../steps/poll';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
@@ -63,7 +64,7 @@ export async function endFailedDestroy(
  */
 async function hasDeletedNothing(run: Run, machines: readonly number[]): Promise<boolean | undefined> {
   // The signal of a cancelled destroy would end the check.
-  const check = { ...run, signal: AbortSignal.timeout(CHECK_MS) };
+  const check = { ...run, signal: answerTimeout(run.provider.clock, CHECK_MS) };
   return await isSeenTwice(check, async () => {
     const left = await findMachines(check);
     return machines.length > 0 ? machines.every((id) => left.includes(id)) : (await findFirewall(check)) !== undefined;

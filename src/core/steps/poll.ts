@@ -113,6 +113,9 @@ export async function waitForNone<T>(
   });
 }
 
+/** Aborts after `ms` real milliseconds. Time in which the computer was too busy for a simulated provider does not count. */
+export const answerTimeout = (clock: Clock, ms: number): AbortSignal => clock.timeout?.(ms) ?? AbortSignal.timeout(ms);
+
 /** The provider's time, asked for again where the clock can only estimate it. */
 export async function readExactTime(clock: Clock, signal: AbortSignal): Promise<number> {
   await clock.resync?.(signal);

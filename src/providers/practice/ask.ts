@@ -1,20 +1,23 @@
 import * as v from 'valibot';
 import { ErrorReply } from '../../../practice/src/protocol';
 import { ClusterError, isCancelled } from '../../core/model/errors';
+import type { Clock } from '../../core/ports/host';
+import { answerTimeout } from '../../core/steps/poll';
 import { linkSignals } from '../../adapters/net/abort';
 import { call, unexpected, type PracticeAddress, type PracticeCall, type PracticeReply } from './get';
 
 /** Real milliseconds: the practice process answers from its own memory. */
 const ANSWER_MS = 10_000;
 
+export interface Asked {
+  readonly open: () => Promise<PracticeAddress>;
+  readonly clock: Clock;
+}
+
 /** Sends a request to the practice process. @throws ClusterError practiceUnavailable */
-export async function ask(
-  open: () => Promise<PracticeAddress>,
-  what: PracticeCall,
-  signal?: AbortSignal,
-): Promise<PracticeReply> {
+export async function ask({ open, clock }: Asked, what: PracticeCall, signal?: AbortSignal): Promise<PracticeReply> {
   const address = await open();
-  const limit = linkSignals(AbortSignal.timeout(ANSWER_MS), ...(signal ? [signal] : []));
+  const limit = linkSignals(answerTimeout(clock, ANSWER_MS), ...(signal ? [signal] : []));
   try {
     return await call(address, what, limit.signal);
   } catch (error) {

@@ -56,7 +56,7 @@ export function createPracticeProvider<S extends PracticeSource>(
     resolve: createAccountResolver(cloud),
     discovery: createDiscoveryApi({ serviceUrl: async () => (await open()).info.discovery }),
     dialer: createPracticeDialer({ clock, open }),
-    faults: createFaultApi(open),
+    faults: createFaultApi({ open, clock }),
     outside: createOutsideApi({
       ask: async (url, init) => {
         const { api, token } = await open();

@@ -18,10 +18,13 @@ const CHECK_MS = 1_000;
 export interface ScaledClock extends Clock {
   readonly speed: Speed;
   waitForAnswer(ms: number, signal: AbortSignal): Promise<void>;
+  timeout(ms: number): AbortSignal;
   isHung(): boolean;
+  /** For how many real milliseconds after a beat the provider may keep its speed. */
+  readonly leadMs: number;
   /** Sets speed and time. The time may be an earlier one: it stands still while the provider's process is stopped. */
   sync(announced: PracticeTime): void;
-  /** Applies what a running provider announces each second. `now()` never goes back. Undefined: it has ended. */
+  /** Applies what a running provider announces. `now()` never goes back. Undefined: it has ended. */
   follow(announced: PracticeTime | undefined): void;
 }
 
@@ -30,11 +33,12 @@ export function createScaledClock(monotonicMs: () => number = () => performance.
   const running = new Set<() => void>();
 
   /** Runs when no real milliseconds are left. How many there are is asked again after each announcement. */
-  const start = (msLeft: () => number, run: () => void): Timer => {
+  const start = (msLeft: () => number, run: () => void, keepsAlive = true): Timer => {
     let timer: NodeJS.Timeout | undefined;
     const wait = (): void => {
       clearTimeout(timer);
       timer = setTimeout(check, Math.ceil(Math.min(msLeft(), CHECK_MS)));
+      if (!keepsAlive) timer.unref();
     };
     const cancel = (): void => {
       clearTimeout(timer);
@@ -69,7 +73,23 @@ export function createScaledClock(monotonicMs: () => number = () => performance.
   return {
     ...clockOf(timers),
     waitForAnswer: (ms, signal) => answerTime.sleep(ms, signal).catch(() => undefined),
+    timeout(ms) {
+      const end = new AbortController();
+      start(
+        estimate.afterAnswerTime(ms),
+        () => end.abort(new DOMException('The request timed out.', 'TimeoutError')),
+        false,
+      );
+      return end.signal;
+    },
     isHung: () => estimate.isHung,
+    followClosely() {
+      estimate.measurements += 1;
+      return { dispose: () => void (estimate.measurements -= 1) };
+    },
+    get leadMs() {
+      return estimate.leadMs;
+    },
     get speed() {
       return estimate.speed;
     },

@@ -33,7 +33,11 @@ export class PracticeSpeed implements SpeedApi {
   }
 
   async change(speed: Speed, signal?: AbortSignal): Promise<void> {
-    const reply = await ask(this.#open, { method: 'PUT', path: PATH, body: { speed } }, signal);
+    const reply = await ask(
+      { open: this.#open, clock: this.#clock },
+      { method: 'PUT', path: PATH, body: { speed } },
+      signal,
+    );
     if (reply.status === 404) {
       const message =
         "The practice cloud was started by an older version and can't change its speed. Close all windows that use it, then try again.";
@@ -58,6 +62,7 @@ export class PracticeSpeed implements SpeedApi {
       onTime: (time) => {
         if (this.#practice === practice) this.#hear(time);
       },
+      leadMs: () => this.#clock.leadMs,
       onEnd: () => {
         if (this.#practice !== practice) return;
         this.#practice = undefined;
@@ -82,7 +87,7 @@ export class PracticeSpeed implements SpeedApi {
   }
 }
 
-/** Announcements come each second. After this silence, time stands still. */
+/** After this long without an announcement, the simulation counts as paused. */
 const SILENCE_MS = 3_000;
 /** The speed is measured over this many real milliseconds, so that a short delay does not count. */
 const MEASURED_MS = 5_000;

@@ -2,20 +2,24 @@ import type { PracticeTime } from '../../../practice/src/protocol';
 
 /** At speed `max`, the practice cloud's time runs this many times faster than real time while it is idle. */
 const IDLE_SPEED_AT_MAX = 60;
-/** Announcements come each second. While one is late, the computer is busy, and the provider's time is taken to stand still. */
-const LATE_MS = 1_500;
+/** For how many real milliseconds after a beat the provider keeps its speed. No exchange with it counts for more than that. */
+const LEAD_MS = 300;
+/** The lead in the provider's time, while something is measured. */
+const CLOSE_LEAD_MS = 3_000;
+/** A shorter lead would keep even an idle computer busy with beats. */
+const MIN_LEAD_MS = 30;
 /** After this long without an answer, the provider counts as hung. Its clock then runs again, so that timeouts can expire. */
 const HUNG_MS = 30_000;
 /** Shorter intervals don't show how fast the provider's time really runs. */
-const MIN_MEASURED_MS = 500;
-/** A provider that is slower than its speed gets more time to answer, up to four times as much. */
-const MIN_PACE = 0.25;
+const MIN_MEASURED_MS = 100;
+/** Each exchange counts with this share at least, so that a very slow simulation still shows a dead node in time. */
+const MIN_SHARE = 0.1;
 /** Calls that were made while the provider hung have had their time. They may fail for this long after it is back. */
 const AFTER_HANG_MS = 5_000;
 
 const rateAt = (speed: PracticeTime['speed']): number => (speed === 'max' ? IDLE_SPEED_AT_MAX : speed);
 
-/** Estimates the provider's time between its announcements. */
+/** Estimates the provider's time between its announcements. While one is late, that time is taken to stand still. */
 export class TimeEstimate {
   #speed: PracticeTime['speed'] = 1;
   /** Provider milliseconds in a real one: the speed, or less if the computer is too busy for it. */
@@ -30,7 +34,11 @@ export class TimeEstimate {
   #shown = -Infinity;
   /** Real time in which the provider could answer, until the last announcement. */
   #answerMs = 0;
+  /** The provider's time up to which `#answerMs` counts. */
+  #counted = -Infinity;
   #backAt = -Infinity;
+  /** How many measurements need the short lead. */
+  measurements = 0;
 
   constructor(private readonly monotonicMs: () => number) {
     this.#real = monotonicMs();
@@ -38,6 +46,11 @@ export class TimeEstimate {
 
   get speed(): PracticeTime['speed'] {
     return this.#speed;
+  }
+
+  get leadMs(): number {
+    if (this.measurements === 0 || this.#speed === 'max') return LEAD_MS;
+    return Math.min(LEAD_MS, Math.max(MIN_LEAD_MS, CLOSE_LEAD_MS / this.#speed));
   }
 
   now(): number {
@@ -61,7 +74,7 @@ export class TimeEstimate {
     return () => {
       const left = end - this.#answerTime();
       if (left <= 0) return 0;
-      return this.#isLate ? Infinity : left / this.#pace;
+      return this.#isLate ? Infinity : left;
     };
   }
 
@@ -70,8 +83,11 @@ export class TimeEstimate {
   }
 
   set({ speed, now }: PracticeTime): void {
-    this.#moved += now - this.#estimate();
+    // A provider that was only slower than estimated has not moved its time, so waits must last longer.
+    const hasRun = this.#isAnnounced && this.#hungMs === 0 && this.#speed !== 'max';
+    if (!hasRun) this.#moved += now - this.#estimate();
     this.#shown = -Infinity;
+    this.#countAnswerTime(now);
     this.#begin(speed, now, rateAt(speed));
   }
 
@@ -88,18 +104,27 @@ export class TimeEstimate {
     // At full speed the provider's time jumps ahead. Waits don't end by that: a busy computer may not have got to what they wait for.
     const jump = this.#speed === 'max' ? Math.max(0, now - this.#estimate()) : 0;
     if (speed !== 'max') this.#moved += jump;
+    this.#countAnswerTime(now);
     this.#begin(speed, speed === 'max' ? now - jump : now, rate);
     this.#isAnnounced = true;
   }
 
   /** No more announcements will come. */
   release(): void {
+    this.#answerMs = this.#answerTime();
     this.#begin(this.#speed, this.#estimate(), rateAt(this.#speed));
     this.#isAnnounced = false;
   }
 
+  /** Real time counts only as far as the provider has simulated it. An idle computer may miss a very high speed too. */
+  #countAnswerTime(now: number): void {
+    const simulatedMs = (now - this.#counted) / Math.min(rateAt(this.#speed), IDLE_SPEED_AT_MAX);
+    const countedMs = this.#isAnnounced ? Math.max(simulatedMs, this.#runningMs * MIN_SHARE) : Infinity;
+    this.#answerMs += Math.min(this.#runningMs, countedMs) + this.#hungMs;
+    this.#counted = now;
+  }
+
   #begin(speed: PracticeTime['speed'], now: number, rate: number): void {
-    this.#answerMs = this.#answerTime();
     if (this.#hungMs > 0) this.#backAt = this.monotonicMs();
     this.#speed = speed;
     this.#provider = now;
@@ -112,25 +137,20 @@ export class TimeEstimate {
   }
 
   get #isLate(): boolean {
-    return this.#isAnnounced && this.#silentMs >= LATE_MS && this.#silentMs < HUNG_MS;
+    return this.#isAnnounced && this.#silentMs >= this.leadMs && this.#silentMs < HUNG_MS;
   }
 
   /** The part of the silence in which the provider is taken to have run. */
   get #runningMs(): number {
-    return this.#isAnnounced ? Math.min(this.#silentMs, LATE_MS) : this.#silentMs;
+    return this.#isAnnounced ? Math.min(this.#silentMs, this.leadMs) : this.#silentMs;
   }
 
   get #hungMs(): number {
     return this.#isAnnounced ? Math.max(0, this.#silentMs - HUNG_MS) : 0;
   }
 
-  /** An idle computer may miss a very high speed too, and still answers at once. */
-  get #pace(): number {
-    return Math.min(1, Math.max(MIN_PACE, this.#rate / Math.min(rateAt(this.#speed), IDLE_SPEED_AT_MAX)));
-  }
-
   #answerTime(): number {
-    return this.#answerMs + this.#runningMs * this.#pace + this.#hungMs;
+    return this.#answerMs + this.#runningMs + this.#hungMs;
   }
 
   #estimate(): number {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, it } from 'node:test';
+import type { NodeSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import type { Speed } from '../../../src/core/ports/provider';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -12,6 +13,8 @@ import { SMALL } from '../faults/world';
 
 /** Longer than the limits of calls, heartbeats and keepalives. */
 const PAUSE_MS = 11_000;
+/** Each turn of a starved event loop takes this long. */
+const TURN_MS = 500;
 
 /** Resolves when the window knows of the speed. */
 function speedIs(window: Operator, speed: Speed): Promise<void> {
@@ -88,6 +91,31 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
       assert.deepEqual([...states], ['ready']);
     },
   );
+
+  it('A window that gets little processor slows the practice cloud down, and no node looks dead for it', async (t) => {
+    const window = await ready.computer.open();
+    await window.speeds.change('practice', 60);
+    const states = new Set<string>();
+    const nodes = () => window.snapshots().flatMap((cluster) => (cluster.state === 'unknown' ? [] : cluster.nodes));
+    const note = (): void => nodes().forEach(({ state, vote }) => states.add(vote === 'down' ? 'etcd down' : state));
+    const cell = new Int32Array(new SharedArrayBuffer(4));
+    const starving = setInterval(() => Atomics.wait(cell, 0, 0, TURN_MS), 1);
+    t.after(async () => {
+      clearInterval(starving);
+      ready.computer.close(window);
+      await ready.operator.speeds.change('practice', 'max');
+    });
+
+    // The logins need the most exchanges.
+    const began = Date.now();
+    const handles = [window.watch(), window.onDidChange(note)];
+    t.after(() => handles.forEach((each) => each.dispose()));
+    const hasAnswered = ({ seenAt = 0, state }: NodeSnapshot): boolean => seenAt > began || state !== 'ready';
+    while (nodes().filter(hasAnswered).length < 5) await sleep(1);
+
+    assert.deepEqual([...states], ['ready']);
+    assert.ok((window.speeds.slowedTo?.('practice') ?? 60) <= 20);
+  });
 
   it('A cluster is created while the speed changes again and again', async () => {
     const speeds: readonly Speed[] = [60, 'max', 300, 20];

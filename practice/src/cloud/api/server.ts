@@ -7,6 +7,7 @@ import { isDiscoveryPath } from '../../network/discovery/handler';
 import { replyOf, send } from './http';
 import { isFromLoopback } from './loopbackOnly';
 import type { ApiHandler } from './handler';
+import { BEAT_PATH } from '../../protocol';
 
 interface Parts {
   readonly v2: ApiHandler;
@@ -25,13 +26,16 @@ const LIMITS = { headersTimeout: 10_000, requestTimeout: 10_000, connectionsChec
 
 const ATTACH = '/practice/attach';
 
+/** Beats never stop, so they don't show that somebody uses the cloud. */
+const isBeat = ({ url = '' }: IncomingMessage): boolean => url.startsWith(`${BEAT_PATH}?`);
+
 /** The one HTTP server of the practice cloud. It listens on loopback and answers nothing that came in under another name. */
 export class PracticeServer {
   readonly #server: Server;
 
   constructor(private readonly parts: Parts) {
     this.#server = createServer(LIMITS, (request, response) => {
-      parts.watch(request, response);
+      if (!isBeat(request)) parts.watch(request, response);
       this.#answer(request, response).catch((error: unknown) => {
         response.destroy();
         throw error; // the process says it
@@ -68,7 +72,7 @@ export class PracticeServer {
       return;
     }
     const url = new URL(request.url ?? '/', base);
-    this.parts.touch();
+    if (!isBeat(request)) this.parts.touch();
     const { faults, timeline } = this.parts;
     const isOwn = url.pathname.startsWith('/practice/');
     if (!isOwn && !(await faults.meet({ request, response, timeline }, url.pathname))) return;

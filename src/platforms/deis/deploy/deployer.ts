@@ -1,5 +1,6 @@
 import { refuse } from '../../../core/model/apps/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { answerTimeout } from '../../../core/steps/poll';
 import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/apps';
 import type { GitState, PackedFolder } from '../../../core/ports/programs';
@@ -43,7 +44,7 @@ async function deploy(run: Run, request: Deploy): Promise<Released> {
     if (await hasApp(run, app)) return release;
     try {
       // Not cancelled: otherwise it would be unknown who has created the app.
-      const signal = AbortSignal.timeout(CREATE_MS);
+      const signal = answerTimeout(run.provider.clock, CREATE_MS);
       await withController({ ...run, signal }, (controller) => controller.createApp(app));
       release.isNewApp = true;
     } catch (error) {
@@ -168,7 +169,7 @@ async function readReleased(run: Run, app: string): Promise<Released> {
  * withdraws such a release and keeps its build.
  */
 async function removeNewApp(run: Run, app: string): Promise<void> {
-  const signal = AbortSignal.timeout(UNDO_MS);
+  const signal = answerTimeout(run.provider.clock, UNDO_MS);
   try {
     await withController({ ...run, signal }, async (controller) => {
       if (!(await controller.listApps()).some(({ id }) => id === app)) return;

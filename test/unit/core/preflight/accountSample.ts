@@ -1,3 +1,4 @@
+import { createClock } from '../../../../src/adapters/net/clock';
 import type { Account, Image, Region, Size } from '../../../../src/core/model/machines/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
 import type { OperationContext } from '../../../../src/core/model/cluster/requests';
@@ -93,7 +94,7 @@ export function askable(change: Partial<CloudApi> = {}, world: World = {}): Aske
     ...world.outside,
   };
   // Other methods are missing, so any call that changes something fails.
-  return { provider: { cloud, discovery, outside } as unknown as Provider, calls };
+  return { provider: { clock: createClock(), cloud, discovery, outside } as unknown as Provider, calls };
 }
 
 export const context = (signal = new AbortController().signal): OperationContext => ({

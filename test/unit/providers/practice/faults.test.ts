@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
+import { createClock } from '../../../../src/adapters/net/clock';
 import { createFaultApi } from '../../../../src/providers/practice/faults';
 import type { ClusterError } from '../../../../src/core/model/errors';
 import type { FaultApi } from '../../../../src/core/ports/provider';
@@ -13,7 +14,7 @@ describe('The adapter for simulated failures', () => {
   });
   const against = async (answer: Answer): Promise<FaultApi> => {
     const { origin } = (lab = await startLab(answer));
-    return createFaultApi(() => Promise.resolve({ api: origin, token: 'secret' }));
+    return createFaultApi({ open: () => Promise.resolve({ api: origin, token: 'secret' }), clock: createClock() });
   };
   const wordsOf = async (failing: Promise<unknown>): Promise<[string, string]> => {
     let words: [string, string] | undefined;
@@ -83,7 +84,10 @@ describe('The adapter for simulated failures', () => {
     await lab?.close();
     const gone = lab?.origin ?? '';
     lab = undefined;
-    const faults = createFaultApi(() => Promise.resolve({ api: gone, token: 'secret' }));
+    const faults = createFaultApi({
+      open: () => Promise.resolve({ api: gone, token: 'secret' }),
+      clock: createClock(),
+    });
 
     assert.equal((await wordsOf(faults.list()))[0], 'practiceUnavailable');
   });

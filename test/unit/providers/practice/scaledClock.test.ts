@@ -18,6 +18,13 @@ describe('The clock of a practice cloud', () => {
     mock.timers.tick(realMs);
     await new Promise(setImmediate);
   };
+  /** Beats for `realMs`, in which the practice cloud runs at `rate` from `from` on. */
+  const beat = async (realMs: number, from: number, rate: number, speed: number | 'max' = 60): Promise<void> => {
+    for (let ms = 200; ms <= realMs; ms += 200) {
+      await pass(200);
+      clock.follow({ speed, now: from + ms * rate });
+    }
+  };
   /** Notes the real milliseconds after which each wait has ended. */
   const ends = new Map<string, number>();
   beforeEach(() => ends.clear());
@@ -67,11 +74,7 @@ describe('The clock of a practice cloud', () => {
     await pass(1_000);
     clock.follow({ speed: 5, now: MINUTE });
     assert.equal(clock.now(), MINUTE);
-    for (let second = 0; second < 12; second += 1) {
-      assert.equal(ends.has('slower'), false);
-      await pass(1_000);
-      clock.follow({ speed: 5, now: clock.now() });
-    }
+    await beat(12_000, MINUTE, 5, 5);
     assert.equal(ends.get('slower'), 13_000);
 
     note('faster', clock.sleep(60 * MINUTE));
@@ -95,10 +98,7 @@ describe('The clock of a practice cloud', () => {
       droplet.catch(() => undefined),
     );
     // The computer is busy: a second is ten in the practice cloud, and not sixty.
-    for (let second = 1; second <= 61; second += 1) {
-      for (let part = 0; part < 10; part += 1) await pass(100);
-      clock.follow({ speed: 60, now: second * 10_000 });
-    }
+    await beat(61_000, 0, 10);
     assert.equal(ends.get('wait'), 60_000);
     const failedAt = ends.get('failure') ?? assert.fail('it did not fail');
     assert.ok(failedAt > 53_000, `it failed after ${failedAt} ms`);
@@ -111,13 +111,9 @@ describe('The clock of a practice cloud', () => {
     clock.follow({ speed: 'max', now: 60 * MINUTE });
     clock.follow({ speed: 60, now: 61 * MINUTE });
     assert.equal(clock.now(), 61 * MINUTE);
-    await pass(5_000);
-    clock.follow({ speed: 60, now: 66 * MINUTE });
+    await beat(5_000, 61 * MINUTE, 60);
     assert.equal(deadline.hasPassed, false);
-    for (const minutes of [67, 68, 69, 70]) {
-      await pass(1_000);
-      clock.follow({ speed: 60, now: minutes * MINUTE });
-    }
+    await beat(4_200, 66 * MINUTE, 60);
     assert.equal(deadline.hasPassed, true);
   });
 
@@ -125,7 +121,7 @@ describe('The clock of a practice cloud', () => {
     clock.sync({ speed: 60, now: 0 });
     clock.follow({ speed: 60, now: 0 });
     await pass(10_000);
-    assert.equal(clock.now(), 90_000);
+    assert.equal(clock.now(), 18_000);
     note('retry', clock.sleep(MINUTE));
     clock.follow(undefined);
     await pass(1_000);
@@ -168,24 +164,47 @@ describe('The clock of a practice cloud', () => {
       note(`answer ${speed}`, clock.waitForAnswer(2_000, new AbortController().signal));
       await pass(20_000);
       assert.deepEqual([deadline.hasPassed, ends.has(`answer ${speed}`), clock.isHung()], [false, false, false]);
-      for (let second = 0; second < 5; second += 1) {
-        clock.follow({ speed, now: (second + 1) * MINUTE });
-        await pass(1_000);
-      }
+      await beat(5_000, 0, 60, speed);
       assert.deepEqual([deadline.hasPassed, ends.has(`answer ${speed}`)], [true, true]);
     }
   });
 
   it('a practice cloud at half its speed gets twice the time to answer', async () => {
     clock.sync({ speed: 60, now: 0 });
-    await pass(1_000);
-    clock.follow({ speed: 60, now: 30_000 });
+    await beat(1_000, 0, 30);
     note('answer', clock.waitForAnswer(2_000, new AbortController().signal));
-    for (let second = 2; second < 8; second += 1) {
-      await pass(1_000);
-      clock.follow({ speed: 60, now: second * 30_000 });
+    await beat(6_000, 30_000, 30);
+    assert.equal(ends.get('answer'), 4_800);
+  });
+
+  it('a call has time for a dozen exchanges, however slow they are, and at any speed', async () => {
+    for (const speed of [1, 60, 'max'] as const) {
+      clock.follow(undefined);
+      clock.sync({ speed, now: 0 });
+      clock.follow({ speed, now: 0 });
+      const limits = [clock.deadline(1_000).signal, clock.timeout(4_000)];
+      const passed: boolean[][] = [];
+      for (let exchange = 1; exchange <= 14; exchange += 1) {
+        await pass(5_000);
+        clock.follow({ speed, now: exchange * 5_000 * (speed === 1 ? 1 : 60) });
+        passed.push(limits.map(({ aborted }) => aborted));
+      }
+      assert.deepEqual(passed.slice(-2), [
+        [false, false],
+        [true, true],
+      ]);
     }
-    assert.equal(ends.get('answer'), 5_000);
+  });
+
+  it('no call loses time because the exact time is read again and again from a slow practice cloud', async () => {
+    clock.sync({ speed: 60, now: 0 });
+    clock.follow({ speed: 60, now: 0 });
+    const deadline = clock.deadline(10 * MINUTE);
+    for (let now = 1_000; now < 9 * MINUTE; now += 1_000) {
+      await pass(200);
+      clock.sync({ speed: 60, now });
+    }
+    assert.equal(deadline.hasPassed, false);
   });
 
   it('the practice clock tells that the practice cloud hangs, and continues with its time when it is back', async () => {

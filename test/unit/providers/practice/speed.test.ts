@@ -28,7 +28,8 @@ describe('The speed of a practice cloud', () => {
     lab = await startLab(({ method, url, body }, response) => {
       if (url.pathname === '/practice/attach') (stream = response).write('attached\n');
       else if (url.pathname === '/practice/info') json(response, 200, { ...known, discovery: 'http://127.0.0.1:1' });
-      else if (isOld) json(response, 404, { id: 'not_found', message: 'The resource could not be found.' });
+      else if (isOld || url.pathname === '/practice/beat')
+        json(response, 404, { id: 'not_found', message: 'The resource could not be found.' });
       else json(response, 200, { now: NOW + 10, ...(JSON.parse(body) as object), method });
     });
     window = new AbortController();
@@ -64,7 +65,7 @@ describe('The speed of a practice cloud', () => {
     const { speed } = await open();
     await speed.change('max');
     assert.equal(speed.current(), 'max');
-    const { method, url, body } = lab?.seen.at(-1) ?? assert.fail();
+    const { method, url, body } = lab?.seen.findLast((each) => each.method !== 'GET') ?? assert.fail();
     assert.equal(`${method} ${url.pathname} ${body}`, 'PUT /practice/speed {"speed":"max"}');
   });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { createClock } from '../../../../../src/adapters/net/clock';
 import { readChoices, suggest } from '../../../../../src/core/setup/suggest';
 import type { Image, Size } from '../../../../../src/core/model/machines/cloud';
 import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster';
@@ -35,7 +36,7 @@ const LOCAL: ClusterSpec = { ...SWARM, provider: 'local' };
 const account = (image = DEBIAN): ReturnType<typeof askable> =>
   askable({ listSizes: () => Promise.resolve([SMALL]), getImage: () => Promise.resolve(image) });
 const computer = (check: Computer['check']): Provider =>
-  ({ cloud: {}, computer: { check, describe: () => [] } }) as unknown as Provider; // Only what a preflight uses.
+  ({ clock: createClock(), cloud: {}, computer: { check, describe: () => [] } }) as unknown as Provider; // Only what a preflight uses.
 const problems = ({ obstacles }: PlanPreview): string => obstacles.map(({ message }) => message).join('\n');
 
 describe('The plan of a Swarm cluster', () => {

@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createClock } from '../src/adapters/net/clock';
 import { measure, routersOf } from '../src/core/dashboard/measure';
 import type { Sample } from '../src/core/dashboard/sample';
 import type { ClusterSnapshot } from '../src/core/model/cluster/snapshot';
@@ -50,10 +51,7 @@ export class DashboardSamples {
       await once(socket, 'connect');
       return socket.on('error', () => undefined);
     };
-    const deadline = (_ms: number, signal: AbortSignal) => ({
-      signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]),
-      dispose: () => undefined,
-    });
+    const deadline = (_ms: number, signal: AbortSignal) => createClock().deadline(ANSWER_MS, signal);
     return { dialer: { connect: dial }, clock: { deadline, sleep: () => sleep(0) }, cloud: {} } as unknown as Provider;
   }
 }

@@ -22,7 +22,7 @@ import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 import { CHOOSE_GATE, gateBackend, gateFiles, gateRules, noteOwner } from './gateRules';
 import { PATH_MAP, pathMap, pathRules, STRIP_MAP, stripMap } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
-import { CHOOSE_HOLDS, HOLDS_BACKEND } from './holdRules';
+import { HOLDS_BACKEND } from './holdRules';
 import { PROCESS_MAP, processMap } from './processMap';
 import {
   CERTIFICATE_MAP,
@@ -233,7 +233,7 @@ function haproxyConfig(
     gateRules(routes),
     COUNTING_RULES,
     shareRules('var(txn.app)'),
-    chooseProcess(routes, `${CHOOSE_HOLDS}\n${CHOOSE_GATE}`),
+    chooseProcess(routes, CHOOSE_GATE),
     '',
     gateBackend(routes),
     '',

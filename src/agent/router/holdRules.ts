@@ -4,7 +4,7 @@ import { RUN_FOLDER } from '../system/files';
 export const HOLD_PATH = '/deis-hold/';
 export const HOLD_SOCKET = `${RUN_FOLDER}/holds.sock`;
 
-/** For the frontend, before it chooses an app's backend. */
+/** It must come first: HAProxy reads no further rule after one that names a backend which does not exist. */
 export const CHOOSE_HOLDS = `  use_backend holds if inside !{ var(txn.app) -m found } { path_beg ${HOLD_PATH} }`;
 
 /** It tries only once, so that no process waits for an agent that is down. */

@@ -58,7 +58,10 @@ function start(context: vscode.ExtensionContext): Api {
   reopenAppPorts(services);
   // Not awaited: reading the journals must not delay the activation.
   void statusBar.remind().catch((error: unknown) => log.error('Could not read the clusters', error));
-  void openGuideOnce(services).catch((error: unknown) => log.error('Could not open the guide', error));
+  void openGuideOnce(services, () => hasRunCommand).then(
+    (isOpen) => (hasRunCommand ||= isOpen),
+    (error: unknown) => log.error('Could not open the guide', error),
+  );
   void migrateSettings().catch((error: unknown) => log.error('Could not convert a setting', error));
   return {
     apiVersion: 1,

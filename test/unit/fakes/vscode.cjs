@@ -62,6 +62,7 @@ module.exports = {
   RelativePattern: Object,
   ThemeColor: Object,
   ThemeIcon: Object,
+  ExtensionMode: { Test: 3 },
   ProgressLocation: {},
   QuickPickItemKind: { Separator: -1 },
   commands: { executeCommand: async () => undefined },

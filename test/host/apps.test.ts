@@ -75,6 +75,7 @@ class FakeApps {
       appsOf: () => this.known,
       rulesOf: () => deisApps.rules,
       detailsOf: () => details,
+      currentDetailsOf: () => details,
       list: () => Promise.resolve([...(this.known?.apps ?? [])]),
       readDetails: () => Promise.resolve(this.current),
       readScale: (_id, app) =>

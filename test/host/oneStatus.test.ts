@@ -23,6 +23,7 @@ const operator = partOf<Operator>({
   apps: partOf<Operator['apps']>({
     appsOf: () => ({ apps: [{ id: 'shop', owner: '', structure: { web: 2 } }] }),
     detailsOf: () => details,
+    currentDetailsOf: () => details,
   }),
   deploys: partOf<Operator['deploys']>({ building: () => [] }),
   admin: partOf<Operator['admin']>({ seen: () => undefined }),
@@ -149,6 +150,16 @@ describe('One status in the tree, the status bar and the pages', () => {
       for (const number of [/(\d of \d) (?:up|etcd|Swarm|reachable)/, /(\d|none)(?: more)? may fail/])
         assert.ok(new Set(texts.flatMap((text) => number.exec(text)?.[1] ?? [])).size <= 1, texts.join('\n'));
     });
+  });
+
+  it('an app and its process type give the same numbers', () => {
+    whenever(
+      ({ root }) => all(root).some(({ facts }) => facts.label === 'shop'),
+      ({ root }) => {
+        const [app, type] = ['shop', 'web'].map((label) => all(root).find(({ facts }) => facts.label === label));
+        assert.equal(app?.facts.description, type?.facts.description);
+      },
+    );
   });
 
   it('every row has an id of its own, also while a stopping process and its successor share a name and a node', () => {

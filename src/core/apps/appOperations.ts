@@ -31,6 +31,8 @@ export interface AppOperations extends Disposable {
   appsOf(clusterId: string): ClusterApps | undefined;
   /** The last known details. While calls go on, they are kept up to date. */
   detailsOf(clusterId: string, app: string): AppDetails | undefined;
+  /** Undefined unless calls of `detailsOf` keep them current. Reads nothing. */
+  currentDetailsOf(clusterId: string, app: string): AppDetails | undefined;
   /** For other operations that have changed an app. */
   reread(clusterId: string): void;
   rulesOf(clusterId: string): AppRules;
@@ -155,6 +157,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     watch: () => watch.watch(),
     appsOf: (id) => watch.appsOf(id),
     detailsOf: (id, app) => watch.detailsOf(id, app),
+    currentDetailsOf: (id, app) => watch.currentDetailsOf(id, app),
     rulesOf: (id) => appsOn(id).rules,
     folders: createFolderOperations(parts, (id) => void watch.reread(id)),
     https: createHttpsOperations(parts, (id) => void watch.reread(id)),

@@ -63,6 +63,12 @@ export class AppWatch extends ClusterPoller {
     return known.details.get(app)?.details;
   }
 
+  /** The details that `detailsOf` keeps current. This call does not have them read. */
+  currentDetailsOf(clusterId: string, app: string): AppDetails | undefined {
+    const known = this.#known.get(clusterId);
+    return known !== undefined && this.#isOpen(known, app) ? known.details.get(app)?.details : undefined;
+  }
+
   /** Call it after a change of an app. */
   async reread(clusterId: string): Promise<void> {
     this.#knownOf(clusterId).changes += 1;

@@ -45,7 +45,7 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
   const apps = appsToShow(known?.apps ?? [], known !== undefined && known.problem === undefined, cluster);
   const newApps = operator.deploys.building(cluster.id).filter((name) => !apps.some(({ id }) => id === name));
   const total = apps.length + newApps.length;
-  const healths = apps.flatMap(({ id }) => processesOf(cluster, id).map(({ health }) => health));
+  const healths = apps.flatMap(({ id }) => shownProcesses(cluster, operator, id).map(({ health }) => health));
   return new Row({
     id: `${cluster.id}/apps`,
     label: 'Apps',
@@ -71,6 +71,10 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
     ],
   });
 }
+
+/** All rows of an app count the same processes. */
+const shownProcesses = (cluster: ClusterSnapshot, { apps }: Operator, app: string): ShownProcess[] =>
+  processesOf(cluster, app, apps.currentDetailsOf(cluster.id, app)?.processes);
 
 function describeApps(cluster: ClusterSnapshot, known: ClusterApps | undefined, number: number): string {
   if (known === undefined) return READING;
@@ -130,7 +134,7 @@ function describeAddress({ id, isPrivate, publicPaths }: App, hostOf: (app: stri
 }
 
 function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
-  const processes = processesOf(cluster, app.id);
+  const processes = shownProcesses(cluster, operator, app.id);
   const healths = healthsOf(app, processes);
   const port = operator.apps.appsOf(cluster.id)?.localPort;
   const hostOf = (name: string) => cluster.domain && `${name}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
@@ -189,7 +193,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         ...incidentRows(cluster, app),
         ...warningRows(cluster, app),
         ...updateValuesRows(cluster, app),
-        ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
+        ...typeRows(cluster, app, processes),
         ...jobRows(cluster, app),
         ...detailRows.map((row) => (isUnreadable ? new Row({ ...row.facts, description: 'unknown' }) : row)),
         ...appDatabaseRows(cluster, operator, app.id),

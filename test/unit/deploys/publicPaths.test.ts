@@ -22,7 +22,7 @@ async function open(t: TestContext, ofPages: object) {
   const listed = await apps.list(CLUSTER, CONTEXT.signal);
   const details = await apps.readDetails(CLUSTER, 'api', CONTEXT.signal);
   const operator = {
-    apps: { appsOf: () => ({ apps: listed }), detailsOf: () => details },
+    apps: { appsOf: () => ({ apps: listed }), detailsOf: () => details, currentDetailsOf: () => details },
     deploys: { building: () => [] },
   };
   const rows = appsRow({ ...snapshot(), database: undefined } as never, operator as never)?.children() ?? [];

@@ -92,6 +92,8 @@ const RedisCopy = v.object({
     }),
   ),
   problem: v.optional(v.string()),
+  /** `silent`: the server takes connections, but gives no answer. `script`: it says that it is running one. */
+  stall: v.optional(v.picklist(['silent', 'script'])),
 });
 export type RedisCopy = v.InferOutput<typeof RedisCopy>;
 

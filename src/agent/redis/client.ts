@@ -9,6 +9,8 @@ const MAX_BYTES = 2 ** 22;
 const closed = () => Object.assign(new Error('Redis has closed the connection.'), { code: 'ECONNRESET' });
 const silent = () => Object.assign(new Error('Redis does not answer.'), { code: 'ETIMEDOUT' });
 
+export const isTimeout = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ETIMEDOUT';
+
 export type Reply = string | null | Error | Reply[];
 export type Command = readonly (string | number)[];
 
@@ -111,6 +113,11 @@ export class Connection {
     this.#socket.destroy();
   }
 }
+
+/** A server gives this answer to most commands once a script has run for 5 seconds. Until then, it gives none. */
+export const isBusy = (reply: unknown): boolean =>
+  // eslint-disable-next-line local/no-reading-messages -- the first word is Redis' code of the error
+  reply instanceof Error && reply.message.startsWith('BUSY ');
 
 /** The value in an answer to CONFIG GET with one name. */
 export const settingOf = (reply: Reply | undefined): string | undefined =>

@@ -56,7 +56,10 @@ export class OwnCopy {
     await this.parts.configure(store, proxySettings(store));
     await removeSentinel(store);
     await this.parts.start(store, ['proxy', 'relay', 'server']);
-    const [served, state] = await Promise.all([this.#readServed(store), this.#keepServer(store)]);
+    const reading = this.#readServed(store);
+    const state = await this.#keepServer(store);
+    // The relay answers nothing during a script, and the other agents must hear of it before they begin an election.
+    const served = state.stall === 'script' ? undefined : await reading;
     this.#served = served;
     return { ...state, served };
   }

@@ -6,7 +6,7 @@ import type { RedisCopy, Store, Vote } from '../cluster/redisRecord';
 import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
-import { send, fieldsOf, mustSend, settingOf, type Login, type Reply } from './client';
+import { send, fieldsOf, isBusy, isTimeout, mustSend, settingOf, type Login, type Reply } from './client';
 import { cutDamagedLog } from './damagedLog';
 import { LogRepair } from './logRepair';
 import { dataBytesOf, trimCache } from './memory';
@@ -104,14 +104,15 @@ export class OwnParts {
   }
 
   /** `primary` is the node that is known to serve the data. */
-  async readServer(store: Store, primary: string | undefined): Promise<Server | Pick<RedisCopy, 'problem'>> {
-    const [auth, info, , stored] = await send(
+  async readServer(store: Store, primary: string | undefined): Promise<Server | Pick<RedisCopy, 'problem' | 'stall'>> {
+    const replies = send(
       loginOf(store, this.address),
       ['CONFIG', 'GET', 'primaryauth'],
       ['INFO', 'server', 'replication', 'persistence', 'memory'],
       ['SELECT', OWN_DATABASE],
       ['GETRANGE', STAMP, 0, 40],
-    ).catch(fallBackTo([]));
+    );
+    const [auth, info, , stored] = await replies.catch(fallBackTo([]));
     const fields = fieldsOf(info);
     const runId = fields.get('run_id');
     const password = settingOf(auth);
@@ -121,7 +122,12 @@ export class OwnParts {
     // A server with a damaged log answers while it loads, then exits and is started again. So only its first load counts as an answer.
     const isStuck = isSilent || (isLoading && runId !== this.#firstLoader);
     if (this.#silent.longerThan(MINUTE, isStuck ? ['server'] : []).length > 0) await this.#revive(store, primary);
-    if (isSilent) return { problem: `${unitOf(store.id, 'server')} does not answer. See its journal.` };
+    if (isBusy(info)) return { problem: 'a script keeps it busy.', stall: 'script' };
+    if (isSilent)
+      return {
+        problem: `${unitOf(store.id, 'server')} does not answer. See its journal.`,
+        ...((await replies.then(() => false, isTimeout)) && { stall: 'silent' }),
+      };
     return isLoading ? {} : { runId, fields, password, stamp: parseStamp(stored) };
   }
 

@@ -139,6 +139,10 @@ function replacePrimary(store: Store, { nodes, recoveredAt }: Seen): Plan[] {
   // A node counts as silent only after 5 seconds.
   if (nodes.some(({ address, report }) => address === store.elected?.address && report === undefined))
     return [{ reason: "its primary's node does not answer", afterMs: SECOND, change }];
+  // A script is silent for its first 5 seconds. It can't be interrupted, so after an election the proxies would see two primaries.
+  const { stall } = nodes.find(({ address }) => address === store.elected?.address)?.report?.copies[store.id] ?? {};
+  if (stall === 'script') return [{ reason: 'a script keeps its primary busy', afterMs: MINUTE, change }];
+  if (stall === 'silent') return [{ reason: 'its primary does not answer', afterMs: 6 * SECOND, change }];
   const seconds = primary?.canWrite === true ? (hasBegun ? 6 : 15) : 3;
   return [{ reason: 'its primary takes no writes', afterMs: seconds * SECOND, change }];
 }

@@ -115,16 +115,16 @@ export interface ProxyRoute {
 }
 
 /**
- * Only the relay of a primary with a majority answers. The clients of a cache don't wait for replicas, so they go past it. Its check ends
- * that when the server is no longer a cache, also on a node whose agent is down.
+ * Only the relay of a primary with a majority listens. It holds all replies during a script, so the check asks the server itself whether
+ * it still runs. Two checks outlast the silence at the start of a script. The clients of a cache don't wait for replicas, so they go past
+ * the relay. Its check ends that when the server is no longer a cache, also on a node whose agent is down.
  */
 const relayRoute = (store: Store): ProxyRoute => ({
   sections: '',
-  check: store.isCache
-    ? String.raw`  tcp-check send "AUTH agent ${store.secret}\r\nCONFIG GET maxmemory-policy\r\nQUIT\r\n"
-  tcp-check expect string ${CACHE_POLICY}`
-    : String.raw`  tcp-check send "PING\r\n"
-  tcp-check expect string NOAUTH`,
+  check: String.raw`  tcp-check connect default
+  tcp-check connect port ${portOf(store, 'server')}
+  tcp-check send "AUTH agent ${store.secret}\r\nCONFIG GET maxmemory-policy\r\nINFO replication\r\nQUIT\r\n"
+  tcp-check expect rstring -BUSY|${store.isCache ? `${CACHE_POLICY}[^@]*` : ''}role:master`,
   checkPort: portOf(store, 'relay'),
   port: portOf(store, store.isCache ? 'server' : 'relay'),
 });

@@ -89,6 +89,23 @@ describe('A Redis on five nodes', () => {
     await assertWritesWithin(cluster, 9);
   });
 
+  for (const seed of sample(upTo(4), 4))
+    it(`keeps its primary while a script runs (seed ${seed})`, async (test) => {
+      const { cluster, primary, random } = await start(test, { seed });
+      const { term } = cluster.store;
+      const server = primary.server ?? assert.fail();
+      await cluster.pass(random() * 2);
+      server.isStalled = true;
+      await cluster.pass(5);
+      server.isBusy = true;
+      cluster.mend(primary);
+      await cluster.pass(seed * 5);
+      server.isBusy = false;
+      await assertWritesWithin(cluster, 2);
+      await cluster.pass(10);
+      assert.equal(cluster.store.term, term, explain(cluster));
+    });
+
   it('shows no primary from the moment that an election begins', async (test) => {
     const { cluster, primary, replicas } = await start(test);
     const { agent } = primary.process ?? assert.fail();

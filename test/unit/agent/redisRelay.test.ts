@@ -60,6 +60,24 @@ describe('The relay of a Redis', () => {
     await assert.rejects(once(connect({ host: HOST, port }), 'connect'), /ECONNREFUSED/);
   });
 
+  it('keeps its clients while a script keeps the server busy, and holds their replies until it has ended', async (test) => {
+    const { upstream, own, begun, confirm, all } = await startRelay(test);
+    const busy = '-BUSY Valkey is busy running a script.\r\n';
+    upstream.end('reply');
+    await begun();
+    own.write(busy + busy);
+    assert.match(await begun(), /INFO/);
+    own.write(busy);
+    await begun();
+    own.write(bulk('master_repl_offset:90'));
+    assert.match(await begun(), /3:91\r\n/);
+    confirm(2);
+    void (async () => {
+      while (await begun()) confirm(2);
+    })();
+    assert.equal(await all(), 'reply');
+  });
+
   it('passes on every byte unchanged in both directions', async (test) => {
     const { client, upstream, begun, confirm } = await startRelay(test);
     const bytes = Buffer.from(Array.from({ length: 2 ** 20 }, (_, index) => index % 257));

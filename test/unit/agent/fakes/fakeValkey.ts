@@ -11,6 +11,8 @@ export interface Write {
 
 export class FakeValkey {
   isStalled = false;
+  /** A script has run for 5 seconds. Before that, the server is stalled. */
+  isBusy = false;
   hasFullDisk = false;
   /** The address that it follows. Undefined: it is a primary. */
   follows: string | undefined = '127.0.0.1';
@@ -62,6 +64,7 @@ export class FakeValkey {
   }
 
   #run([name, first = '', ...rest]: string[], all: readonly FakeValkey[]): string {
+    if (this.isBusy) return '-BUSY Valkey is busy running a script.\r\n';
     const replicas = all.filter(({ link }) => link === this);
     switch (`${name} ${first}`) {
       case 'CONFIG GET':

@@ -127,11 +127,11 @@ export class RedisNodes {
   /** Whether the node's proxy leads to the port of a server whose relay passes its check. */
   bypassesRelay({ files }: RedisNode): boolean {
     const settings = files.get(`${SETTINGS}/proxy.conf`) ?? '';
-    const [, sent = '', expected = ''] = /tcp-check send "(.*)"\s+tcp-check expect string (\S+)/.exec(settings) ?? [];
+    const [, sent = '', expected = ''] = /tcp-check send "(.*)"\s+tcp-check expect rstring (\S+)/.exec(settings) ?? [];
     const request = sent.split('\\r\\n').map((line) => encode(line.split(' ')));
     const server = this.nodes.find((node) => this.#isServing(node))?.server;
-    const reply = sent.startsWith('AUTH') ? server?.answer(request.join(''), []) : server && '-NOAUTH';
-    return settings.includes(`:${REDIS_PORTS.server}`) && reply?.includes(expected) === true;
+    const reply = server?.answer(request.join(''), []) ?? '';
+    return settings.includes(`:${REDIS_PORTS.server}`) && new RegExp(expected).test(reply);
   }
 
   addNode(): RedisNode {
@@ -235,6 +235,7 @@ export class RedisNodes {
   #isServing(node: RedisNode): boolean {
     const { server } = node;
     if (server === undefined || server.follows !== undefined || server.isStalled || server.hasFullDisk) return false;
+    if (server.isBusy) return false;
     return !node.hasBrokenRelay && this.#replicasOf(node).length >= server.neededReplicas;
   }
 

@@ -53,6 +53,7 @@ export const Certificate = v.object({
   nextTryAt: v.optional(v.number()),
   hasSharedQuota: v.boolean(),
   isOwn: v.optional(v.boolean()),
+  heldFor: v.optional(v.array(v.string())),
 });
 export type Certificate = v.InferOutput<typeof Certificate>;
 

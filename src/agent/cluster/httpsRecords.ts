@@ -28,12 +28,16 @@ export const CertificateRecord = v.looseObject({
       since: v.number(),
       renewAt: v.number(),
       expiresAt: v.number(),
+      /** Present until the domain's first redirect. It names the variables that still have http://. */
+      heldFor: v.optional(v.array(v.string())),
     }),
   ),
   /** The orders since the last success. One is counted before it begins, so that it counts even if its node dies. */
   tries: v.optional(
     v.looseObject({
       count: v.number(),
+      /** How many of them the authority has put off with a Retry-After. Those don't count as failures there. */
+      putOff: v.optional(v.number()),
       lastAt: v.number(),
       directory: v.string(),
       /** Absent: the order is under way, or was cut off. */
@@ -42,6 +46,8 @@ export const CertificateRecord = v.looseObject({
       notBefore: v.optional(v.number()),
     }),
   ),
+  /** Since when no public app has had the domain. */
+  unusedSince: v.optional(v.number()),
   /** Why the domain does not lead to the cluster. */
   unresolved: v.optional(v.string()),
   /** A proxy sends the authority's challenge over HTTPS, so the routers need some certificate before they can get a valid one. */

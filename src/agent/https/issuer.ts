@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { pausedHosts } from '../apps/releases/pause';
@@ -10,12 +11,14 @@ import { messageOf } from '../errors';
 import { allHosts } from '../router/routes';
 import { readJson } from '../system/http';
 import { log, MINUTE, now, SECOND } from '../system/timing';
+import { findHolders } from './heldRedirects';
 import { checkPem, type OwnCertificates } from './ownCertificates';
 import { findReach, findsPlainProxy, mayLackCertificate, Reach, reachProblem, withIpv6Advice } from './reach';
 import {
   activeAccount,
   canBeCertified,
   isForgettable,
+  isKept,
   nextOrderAt,
   ORDER_MS,
   ordersDespiteCheck,
@@ -28,6 +31,8 @@ import { AcmeFailure, order } from './uacme';
 import { fallBackTo } from '../system/unexpected';
 
 const AT_ONCE = 4;
+/** A deploy waits somewhat longer than this for a new app's certificate. */
+const LATE_MS = 20 * SECOND;
 /** The bounds of the exponential backoff between checks of a domain. */
 const LOOK_MS = { first: 2 * SECOND, last: MINUTE };
 
@@ -58,18 +63,14 @@ export class Issuer {
   }
 
   async run(): Promise<void> {
-    const { view, certificates } = this.#parts;
+    const { view } = this.#parts;
     if (!view.isLeader) return;
     const { state } = view.known;
     const account = activeAccount(state);
     const hosts = allHosts(state);
     for (const record of state.certificates ?? []) {
-      const { domain, issued } = record;
-      if (!hosts.includes(domain)) await this.#remove(record);
-      else if (issued !== undefined && issued.renewAt > 0 && certificates.lost.has(issued.id))
-        await updateCertificate(domain, (old) =>
-          old.issued?.id === issued.id ? { ...old, issued: { ...old.issued, renewAt: 0 } } : old,
-        );
+      if (hosts.includes(record.domain)) await this.#tend(record);
+      else await this.#remove(record);
     }
     const paused = pausedHosts(state);
     const due = hosts.filter(
@@ -93,10 +94,31 @@ export class Issuer {
     }
   }
 
+  async #tend({ domain, issued, unusedSince }: CertificateRecord): Promise<void> {
+    const { view, certificates } = this.#parts;
+    const editIssued = (changes: Partial<typeof issued>) =>
+      updateCertificate(domain, (old) =>
+        old.issued !== undefined && old.issued.id === issued?.id
+          ? { ...old, issued: { ...old.issued, ...changes } }
+          : old,
+      );
+    if (unusedSince !== undefined) await updateCertificate(domain, (old) => ({ ...old, unusedSince: undefined }));
+    if (issued !== undefined && issued.renewAt > 0 && certificates.lost.has(issued.id))
+      await editIssued({ renewAt: 0 });
+    if (issued?.heldFor === undefined) return;
+    // The view may name a release that has just been removed.
+    const heldFor = await findHolders(view.known.state, domain, true).catch(fallBackTo(issued.heldFor));
+    if (!isDeepStrictEqual(heldFor, issued.heldFor)) await editIssued({ heldFor });
+  }
+
   async #remove(record: CertificateRecord): Promise<void> {
-    const { domain, issued } = record;
+    const { domain, issued, unusedSince } = record;
     const isForgotten = isForgettable(record, Date.now());
     if (this.#busy.has(domain) || (issued === undefined && !isForgotten)) return;
+    if (isKept(record, Date.now())) {
+      if (unusedSince === undefined) await updateCertificate(domain, (old) => ({ ...old, unusedSince: Date.now() }));
+      return;
+    }
     // The view may be some seconds old.
     const state = await readState();
     if (!isUnderstood(state) || allHosts(state).includes(domain)) return;
@@ -107,6 +129,7 @@ export class Issuer {
 
   async #certify(known: CertificateRecord, account: HttpsRecord): Promise<void> {
     const { domain } = known;
+    const begunAt = Date.now();
     const { reach, unresolved } = await this.#check(known, account);
     if (unresolved !== undefined) {
       const needsPlaceholder = mayLackCertificate(reach) || known.needsPlaceholder;
@@ -118,24 +141,27 @@ export class Issuer {
     const lastAt = Date.now();
     const { tries } = await updateCertificate(domain, (old) => {
       if (nextOrderAt(old, account) > lastAt) return old;
-      const count = (triesAt(old, account)?.count ?? 0) + 1;
+      const { count = 0, putOff } = triesAt(old, account) ?? {};
       return {
         ...old,
         unresolved,
         hasPlainProxy: findsPlainProxy(old, reach, lastAt),
-        tries: { count, lastAt, directory },
+        tries: { count: count + 1, putOff, lastAt, directory },
       };
     });
     if (tries?.lastAt !== lastAt) return;
     try {
-      await this.#store(domain, directory, await order(account, domain, ORDER_MS));
+      const pem = await order(account, domain, ORDER_MS);
+      const wasDelayed = known.tries !== undefined || known.unresolved !== undefined;
+      await this.#store(domain, directory, pem, wasDelayed || Date.now() - begunAt > LATE_MS);
       log(`Got a certificate for ${domain}.`);
     } catch (error) {
       const { message, isRefused, notBefore } =
         error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
       const explained = isRefused && notBefore === undefined ? withIpv6Advice(message, reach) : message;
       // The pause begins at the failure.
-      const failed = { ...tries, lastAt: Date.now(), error: explained, notBefore };
+      const putOff = (tries.putOff ?? 0) + Number(notBefore !== undefined);
+      const failed = { ...tries, lastAt: Date.now(), error: explained, putOff, notBefore };
       await patiently(() =>
         updateCertificate(domain, (old) => (old.tries?.lastAt === lastAt ? { ...old, tries: failed } : old)),
       );
@@ -157,7 +183,7 @@ export class Issuer {
       .catch(fallBackTo(own));
   }
 
-  async #store(domain: string, directory: string, pem: string): Promise<void> {
+  async #store(domain: string, directory: string, pem: string, isLate: boolean): Promise<void> {
     const expiresAt = await checkPem(domain, pem);
     const time = Date.now();
     if (expiresAt === undefined) throw new AcmeFailure("The routers can't use the certificate that was issued.", true);
@@ -166,6 +192,8 @@ export class Issuer {
     await this.#writes(async () => {
       await patiently(async () => {
         await storePem(pem);
+        // After a failure, the leader's next round looks again.
+        const holders = await findHolders(await readState(), domain, isLate).catch(fallBackTo([]));
         await updateCertificate(domain, (old) => {
           const since = old.issued !== undefined && old.issued.expiresAt > time ? old.issued.since : time;
           return {
@@ -173,7 +201,7 @@ export class Issuer {
             tries: undefined,
             unresolved: undefined,
             needsPlaceholder: undefined,
-            issued: { ...issued, since },
+            issued: { ...issued, since, heldFor: old.issued === undefined ? holders : old.issued.heldFor },
           };
         });
       });

@@ -9,7 +9,7 @@ import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER, listFolder } from
 import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';
 import { installedFor, isEnding, namesOfApp } from '../router/installed';
-import { activeAccount, recordOf } from './schedule';
+import { activeAccount, heldFor, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 import { placeholderFor, writePlaceholder } from './placeholder';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -99,7 +99,7 @@ export class OwnCertificates {
       const { needsPlaceholder, hasPlainProxy = false } = recordOf(state, host);
       if (held === undefined || wanted === undefined || held.expiresAt <= Date.now())
         return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
-      const redirectFrom = wanted.since + SPREAD_MS;
+      const redirectFrom = heldFor(state, host) === undefined ? wanted.since + SPREAD_MS : held.expiresAt;
       return [
         {
           host,

@@ -4,8 +4,8 @@ import { isWildcard } from '../../core/model/apps/wildcards';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/state';
 import type { Certificate } from '../../protocol/https';
-import { MINUTE, DAY } from '../system/timing';
-import { describeExpiry, installedFor } from '../router/installed';
+import { MINUTE, DAY, SECOND } from '../system/timing';
+import { describeExpiry, installedFor, ownerOf } from '../router/installed';
 
 /** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
 const PAUSES = [1, 5, 15, 45, 120] as const;
@@ -13,8 +13,14 @@ const LONGEST_PAUSE = 360;
 /** The delay after the user enables HTTPS again. It allows at most five orders an hour, however often the user does so. */
 const ASKED_PAUSE = 20;
 export const ORDER_MS = 3 * MINUTE;
+/** So many orders follow a Retry-After at once. Later ones also keep `PAUSES`, up to this many minutes. */
+const QUICK = { orders: 10, lastPause: 15 };
+/** A deploy waits for an order that is only this far away. */
+const SOON_MS = 20 * SECOND;
+/** An app may be created again, and Let's Encrypt issues only five certificates a week for one name. */
+const KEPT_MS = 7 * DAY;
 
-/** All users of these services share one quota at Let's Encrypt. */
+/** All users of each of these services share a quota at Let's Encrypt. */
 export const hasSharedQuota = (domain: string): boolean => /\.(sslip|nip)\.io$/.test(domain);
 
 /** For a wildcard, an authority asks for a DNS record, which the cluster can't write. */
@@ -41,9 +47,13 @@ export function nextOrderAt(record: CertificateRecord, account: HttpsRecord): nu
   const issued = record.issued?.directory === account.directory ? record.issued : undefined;
   const tries = triesAt(record, account);
   if (tries === undefined) return issued?.renewAt ?? 0;
-  const isAskedAgain = account.acceptedAt > tries.lastAt;
-  const pause = Math.min(PAUSES[tries.count - 1] ?? LONGEST_PAUSE, isAskedAgain ? ASKED_PAUSE : Infinity);
-  return Math.max(tries.lastAt + pause * MINUTE, tries.notBefore ?? 0);
+  const { count, putOff = 0, lastAt, notBefore } = tries;
+  const pauseAfter = (failures: number): number => PAUSES[failures - 1] ?? LONGEST_PAUSE;
+  if (notBefore !== undefined) {
+    const pause = count <= QUICK.orders ? 0 : Math.min(pauseAfter(count - QUICK.orders), QUICK.lastPause);
+    return Math.max(lastAt + pause * MINUTE, notBefore);
+  }
+  return lastAt + Math.min(pauseAfter(count - putOff), account.acceptedAt > lastAt ? ASKED_PAUSE : Infinity) * MINUTE;
 }
 
 /** A proxy may block the nodes and still admit the authority. So a renewal is ordered once a day even if the nodes' check fails. */
@@ -55,8 +65,12 @@ export function findEndangered({ certificates = [] }: State, directory: string, 
   if (new URL(directory).host === LETS_ENCRYPT_HOST) return [];
   return certificates
     .filter(
-      ({ issued }) =>
-        issued && issued.expiresAt > now && issued.directory !== directory && !isStaging(issued.directory),
+      ({ issued, unusedSince }) =>
+        unusedSince === undefined &&
+        issued &&
+        issued.expiresAt > now &&
+        issued.directory !== directory &&
+        !isStaging(issued.directory),
     )
     .map(({ domain }) => domain)
     .sort();
@@ -66,6 +80,21 @@ export function findEndangered({ certificates = [] }: State, directory: string, 
 export const isForgettable = ({ tries }: CertificateRecord, now: number): boolean =>
   tries === undefined || now > Math.max(tries.lastAt + 60 * MINUTE, tries.notBefore ?? 0);
 
+/** Whether the certificate of a domain that no app has stays for now. */
+export const isKept = ({ issued, unusedSince }: CertificateRecord, now: number): boolean =>
+  issued !== undefined && now < Math.min(issued.expiresAt, (unusedSince ?? now) + KEPT_MS);
+
+/** A password must not travel unencrypted, and the owner's certificate has a redirect of its own. */
+export const mayHoldRedirect = (state: State, domain: string): boolean =>
+  installedFor(state, domain) === undefined &&
+  state.apps.find(({ name }) => name === ownerOf(state, domain))?.modes?.password === undefined;
+
+/** Undefined unless the domain's first redirect is held back. */
+export function heldFor(state: State, domain: string): string[] | undefined {
+  const holders = recordOf(state, domain).issued?.heldFor;
+  return holders !== undefined && mayHoldRedirect(state, domain) ? holders : undefined;
+}
+
 function describeOrdered(state: State, domain: string, now: number): Certificate {
   const named = { domain, hasSharedQuota: hasSharedQuota(domain) };
   const account = activeAccount(state);
@@ -73,9 +102,14 @@ function describeOrdered(state: State, domain: string, now: number): Certificate
   if (account === undefined) return { ...named, state: 'off' };
   const record = recordOf(state, domain);
   const { issued, unresolved } = record;
-  const known = issued !== undefined && issued.expiresAt > now ? { ...named, expiresAt: issued.expiresAt } : named;
+  const holders = heldFor(state, domain);
+  const known =
+    issued !== undefined && issued.expiresAt > now
+      ? { ...named, expiresAt: issued.expiresAt, ...(holders && { heldFor: holders }) }
+      : named;
   const nextTryAt = nextOrderAt(record, account);
-  const problem = triesAt(record, account)?.error;
+  const { error, lastAt = 0 } = triesAt(record, account) ?? {};
+  const problem = nextTryAt - lastAt > SOON_MS ? error : undefined;
   if (nextTryAt <= now && unresolved !== undefined) return { ...known, state: 'unresolved', problem: unresolved };
   if (problem !== undefined) return { ...known, state: 'failed', problem, nextTryAt };
   return { ...known, state: 'expiresAt' in known ? 'issued' : 'ordering' };

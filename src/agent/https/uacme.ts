@@ -53,7 +53,11 @@ const Problem = v.pipe(v.string(), v.parseJson(), v.object({ type: v.string(), d
 export function explainFailure(output: string, now: number): AcmeFailure {
   const reported = [...output.matchAll(/reported the following error:\n(\{\n.*?\n\})/gs)].at(-1)?.[1];
   const problem = v.safeParse(Problem, reported);
-  const retryAfter = /^retry-after: *(.+)$/im.exec(output.split('HTTP headers').at(-1) ?? '')?.[1]?.trim() ?? '';
+  const headers = output.split('HTTP headers').at(-1) ?? '';
+  // A successful reply has the header to pace the polling, also if it reports a failed validation.
+  const retryAfter = /^HTTP\/\S+ 2\d\d/m.test(headers)
+    ? ''
+    : (/^retry-after: *(.+)$/im.exec(headers)?.[1]?.trim() ?? '');
   const asked = /^\d+$/.test(retryAfter) ? now + Number(retryAfter) * SECOND : Date.parse(retryAfter);
   const notBefore = Number.isNaN(asked) ? undefined : Math.min(asked, now + LONGEST_WAIT_MS);
   if (!problem.success) {

@@ -13,7 +13,7 @@ const WARNING_MS = 30 * DAY;
 export const namesOfApp = (state: State, app: string): string[] =>
   [defaultHost(state, app) ?? [], domainsOfApp(state, app)].flat();
 
-const ownerOf = (state: State, domain: string): string | undefined =>
+export const ownerOf = (state: State, domain: string): string | undefined =>
   state.apps.find(({ name }) => defaultHost(state, name) === domain)?.name ??
   state.domains.find((each) => each.domain === domain)?.app;
 

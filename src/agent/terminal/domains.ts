@@ -1,6 +1,12 @@
 /** The commands for an app's domains and certificates. */
 import { requireDomain } from '../../core/model/apps/appRules';
-import { BUNDLE_TOO_LARGE, dayOf, MAX_BUNDLE_BYTES, type Certificate } from '../../core/model/apps/https';
+import {
+  BUNDLE_TOO_LARGE,
+  dayOf,
+  describeHeldRedirect,
+  MAX_BUNDLE_BYTES,
+  type Certificate,
+} from '../../core/model/apps/https';
 import { warnOfRedirect } from '../../core/model/apps/primaryDomain';
 import { isWildcard } from '../../core/model/apps/wildcards';
 import { hasLocalHttps } from '../../core/model/cluster/names';
@@ -95,10 +101,10 @@ const WITHOUT_PROBLEM: Partial<Record<Certificate['state'], string>> = {
   ordering: 'The cluster is ordering one.',
 };
 
-function describeForInfo({ state, isOwn, expiresAt, problem }: Certificate): string {
+function describeForInfo({ state, isOwn, expiresAt, problem, heldFor }: Certificate): string {
   const valid =
     expiresAt === undefined ? 'none' : `${isOwn === true ? 'your own' : 'automatic'}, until ${dayOf(expiresAt)}`;
-  const cause = problem ?? WITHOUT_PROBLEM[state];
+  const cause = problem ?? (heldFor === undefined ? WITHOUT_PROBLEM[state] : describeHeldRedirect(heldFor));
   return cause === undefined ? valid : `${valid}. ${cause}`;
 }
 
@@ -111,12 +117,13 @@ export function showDomains({ domains, certificates = [], settings }: App) {
     json: {
       primaryDomain,
       wildcards,
-      certificates: certificates.map(({ domain, state, isOwn = false, expiresAt, problem = null }) => ({
+      certificates: certificates.map(({ domain, state, isOwn = false, expiresAt, problem = null, heldFor }) => ({
         domain,
         state,
         isOwn,
         expiresAt: expiresAt === undefined ? null : timeOf(expiresAt),
         problem,
+        ...(heldFor && { redirectWaitsFor: heldFor }),
       })),
     },
     /** For the row of `apps`. */

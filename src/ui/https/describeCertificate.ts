@@ -1,5 +1,6 @@
 import {
   dayOf,
+  describeHeldRedirect,
   LOCAL_REFUSES_OWN,
   SHARED_QUOTA,
   WILDCARD_NEEDS_OWN,
@@ -36,6 +37,11 @@ export function describeCertificate(
   }
   const [day, time = ''] = new Date(expiresAt).toISOString().split('T');
   const valid = `The certificate expires on ${day} at ${time.slice(0, 5)} UTC.`;
+  if (state === 'issued' && certificate.heldFor !== undefined)
+    return {
+      short: `HTTPS, no redirect yet · expires ${day}`,
+      long: `${valid} ${describeHeldRedirect(certificate.heldFor)}`,
+    };
   return state === 'issued'
     ? { short: `HTTPS · expires ${day}`, long: `${valid} ${long}` }
     : { short: `not renewed: ${short} · expires ${day}`, long: `${valid} It could not be renewed. ${long}` };

@@ -137,18 +137,17 @@ async function testOtherAuthority(t: TestContext, { cluster, pebble, directory, 
   await soon(() => Promise.resolve(assert.ok(ordered.includes(NAME))));
 }
 
-async function testDisable({ cluster, staying, node, ask, askSecurely, stateOf, issued }: Site): Promise<void> {
+async function testDisable({ cluster, node, ask, askSecurely, stateOf, issued }: Site): Promise<void> {
   const { apps } = cluster.operator;
   await issued(NAME);
   await apps.https.disable(cluster.id, signal);
   assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
   await assert.rejects(askSecurely(node));
   await apps.destroy(cluster.id, app, context);
+  const records = `docker config inspect -f '{{.Spec.Labels}}' $(docker config ls -q -f name=deis.certificate)`;
   await eventually(async () => {
-    for (const { name } of staying) {
-      const left = 'docker config ls -q -f label=deis.pem && find /var/lib/deis /run/deis -path "*/certificates/*"';
-      assert.equal(await cluster.onNode(name, 'sudo', 'sh', '-c', left), '');
-    }
+    const lines = (await cluster.onNode(node.name, 'sudo', 'sh', '-c', records)).split('\n');
+    assert.ok(lines.some((line) => [`"${NAME}"`, '"issued"', '"unusedSince"'].every((part) => line.includes(part))));
   });
 }
 
@@ -182,7 +181,7 @@ it('HTTPS', { concurrency: true, timeout: 900_000 }, async (story) => {
     authority: withHttps('another authority replaces valid certificates only with consent', (t) =>
       testOtherAuthority(t, site),
     ),
-    disable: withHttps('Disable HTTPS ends the redirect, and a removed name loses its certificate', () =>
+    disable: withHttps('Disable HTTPS ends the redirect, and a removed name keeps its certificate', () =>
       testDisable(site),
     ),
   });

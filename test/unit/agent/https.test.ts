@@ -46,10 +46,20 @@ describe('The schedule of orders', () => {
   it('tries a name with a shared quota again, as soon as the authority allows it', () => {
     for (const name of ['a.1-2-3-4.sslip.io', 'a.1.2.3.4.nip.io']) {
       // An agent of version 0.9.0 has stored `isRefused`, and given up.
-      assert.equal(nextOrderAt(failed(name, { isRefused: true, notBefore: 2_000 }), account), 1 + MINUTE);
+      assert.equal(nextOrderAt(failed(name, { isRefused: true, notBefore: 2_000 }), account), 2_000);
       assert.equal(nextOrderAt(failed(name, { isRefused: true, count: 9 }), account), 1 + 6 * HOUR);
       assert.equal(nextOrderAt(failed(name, { notBefore: DAY }), account), DAY);
     }
+  });
+
+  it('obeys a short Retry-After while a deploy waits, and slows down if the refusals go on', () => {
+    const putOff = (count: number) => failed('a.test', { count, putOff: count, notBefore: 2_001 });
+    const waits = [1, 10, 11, 12, 99].map((count) => nextOrderAt(putOff(count), account) - 1);
+    assert.deepEqual(waits, [2_000, 2_000, MINUTE, 5 * MINUTE, 15 * MINUTE]);
+    assert.equal(nextOrderAt(failed('a.test', { count: 9, putOff: 8 }), account), 1 + MINUTE);
+    const stateAfter = (count: number) =>
+      describeCertificate({ apps: [], domains: [], https: account, certificates: [putOff(count)] }, 'a.test', 1).state;
+    assert.deepEqual([stateAfter(1), stateAfter(11)], ['ordering', 'failed']);
   });
 
   it('renews by the lifetime, and at once for another authority', () => {
@@ -151,6 +161,8 @@ uacme: the server reported the following error:
     assert.equal(explainFailure(output('Retry-After: Fri, 02 Jan 1970 00:00:00 GMT', 'rateLimited'), 0).notBefore, DAY);
     assert.equal(explainFailure(output('', 'rateLimited'), 0).notBefore, HOUR);
     assert.equal(explainFailure(output('', 'caa'), 0).notBefore, undefined);
+    const polled = output('Retry-After: 3', 'unauthorized').replace('HTTP/2 429', 'HTTP/2 200');
+    assert.equal(explainFailure(polled, 0).notBefore, undefined);
   });
 
   it('are no refusal if the authority is down', () => {

@@ -1,3 +1,5 @@
+import { joinNames } from '../format';
+
 /** What is known about the certificate of one domain. Times are in milliseconds since the epoch. */
 export interface Certificate {
   readonly domain: string;
@@ -14,7 +16,14 @@ export interface Certificate {
   readonly hasSharedQuota: boolean;
   /** The owner has installed it. It has a `problem` from 30 days before it expires. */
   readonly isOwn?: boolean | undefined;
+  /** Present while HTTP is not redirected yet. It names the variables that the redirect waits for, or none during a deploy. */
+  readonly heldFor?: readonly string[] | undefined;
 }
+
+export const describeHeldRedirect = (heldFor: readonly string[]): string =>
+  heldFor.length === 0
+    ? 'The certificate came late, so HTTP is not redirected to HTTPS until the deploy has ended.'
+    : `HTTP is not redirected to HTTPS yet, because the address has http:// in ${joinNames(heldFor)}. Change it to https://, as Update Values does. If a build reads the variable, deploy again afterwards.`;
 
 /** Such as 2027-03-01, in UTC. */
 export const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);
@@ -37,7 +46,7 @@ export function authorityTitle(directory: string): string {
 export const isStaging = (directory: string): boolean => /^https:\/\/acme-staging\b/i.test(directory);
 
 export const SHARED_QUOTA =
-  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is used up at times. The certificate for such a name may therefore come late.";
+  "All users of sslip.io share a quota at Let's Encrypt, and those of nip.io another. One is used up at times, so the certificate may come late. If it does, add the same name with the other ending as a domain, or a domain of your own.";
 
 /** `https://shop.example.com` if the name has a certificate. */
 export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>

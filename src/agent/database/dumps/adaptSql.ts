@@ -7,10 +7,12 @@ import { takeApart } from './createTable';
 import { badDump } from './dumpFile';
 import { DumpedRows } from './dumpedRows';
 import { Extensions } from './extensions';
+import { ExtensionTables } from './extensionTables';
 import { AFTER_ROWS, GeneratedColumns } from './generatedColumns';
 import { call } from './helper';
 import { LateRows } from './lateRows';
 import { bytesOfParts, FULL_NAME, literal, NAME, starting } from './names';
+import { NewerFunctions } from './newerFunctions';
 import { RowGuards } from './rowGuards';
 import { SavedText } from './savedText';
 import { EMPTYING, SearchPath } from './searchPath';
@@ -110,6 +112,8 @@ export class Adapter {
   readonly rows = new DumpedRows();
   readonly path = new SearchPath();
   readonly saved = new SavedText();
+  readonly newer = new NewerFunctions(this.notes);
+  private readonly extensionTables = new ExtensionTables();
   private readonly extensions = new Extensions(this.path, this.notes);
   private readonly supabase = new Supabase(this.notes);
   private readonly guards = new RowGuards();
@@ -141,6 +145,7 @@ export class Adapter {
       this.late.before() +
       this.fillGenerated() +
       this.extensions.prepareBodies() +
+      this.newer.prepareBodies() +
       call('silence_triggers', false) +
       refresh;
     yield Buffer.from(ending + call('finish', ...this.path.lists.map(literal)), 'latin1');
@@ -198,6 +203,7 @@ export class Adapter {
     if (EMPTYING.test(text)) this.beginDump();
     if (this.path.takes(text) || this.guards.takes(text) || OF_OLD_SERVER.test(text)) return ['', ''];
     if (!this.seen.hasCreated && CLEANING.test(text)) return ['', ''];
+    this.extensionTables.see(text);
     const [, note] = LEFT_OUT.find(([pattern]) => pattern.test(text)) ?? [];
     if (note !== undefined) {
       this.notes.add(note);
@@ -207,7 +213,8 @@ export class Adapter {
     if (FORCED_POLICIES.test(text)) return ['', call('postpone', line, literal(text), "'last'")];
     if (!/^(?:CREATE|ALTER|DO)\s/i.test(text)) {
       const before = this.guards.beforeOther() + this.path.prepare() + this.supabase.prepareSequence(text);
-      return [before, WITHOUT_ROWS.test(text) ? call('attempt', line, literal(text)) : undefined];
+      if (WITHOUT_ROWS.test(text)) return [before, call('attempt', line, literal(text))];
+      return [before, this.extensionTables.replaceSequence(text)];
     }
     this.seen.hasCreated ||= !/^ALTER/i.test(text);
     this.isDataOnly &&= /^ALTER/i.test(text);
@@ -221,7 +228,10 @@ export class Adapter {
     const extension = this.extensions.replace(text);
     if (extension !== undefined) return ['', call('attempt', line, literal(extension))];
     const before =
-      this.supabase.prepare(text) + this.extensions.prepare(text) + prepareCollations(text, this.collations);
+      this.supabase.prepare(text) +
+      this.extensions.prepare(text) +
+      this.newer.prepare(text) +
+      prepareCollations(text, this.collations);
     const schema = CREATING_SCHEMA.exec(text)?.[1];
     if (schema !== undefined) {
       this.path.addSchema(bytesOfParts(schema).join());
@@ -258,7 +268,7 @@ export class Adapter {
   }
 
   private prepareFunctions(table: string): string {
-    return this.extensions.prepareBodies() + this.path.prepare(bytesOfParts(table)[0]);
+    return this.extensions.prepareBodies() + this.newer.prepareBodies() + this.path.prepare(bytesOfParts(table)[0]);
   }
 
   private prepareRows(text: string, table: string): string {
@@ -268,7 +278,8 @@ export class Adapter {
       );
     this.seen.hasRows = true;
     this.hasSeparateData ||= this.guards.isInDump && this.isDataOnly;
-    const platform = this.guards.isInDump || this.guards.isReplica ? this.supabase.prepareRows(text) : '';
-    return platform + this.prepareFunctions(table) + this.guards.beforeRows();
+    const isCopy = this.guards.isInDump || this.guards.isReplica;
+    const standIn = isCopy ? this.supabase.prepareRows(text) + this.extensionTables.prepareRows(text) : '';
+    return standIn + this.prepareFunctions(table) + this.guards.beforeRows();
   }
 }

@@ -84,6 +84,53 @@ BEGIN
   ELSE EXECUTE format('CREATE EXTENSION %I SCHEMA %I CASCADE', extension, place); END IF;
 END $$;
 
+CREATE FUNCTION deis_restore.lacks_any(extensions text[]) RETURNS boolean
+  RETURN NOT extensions <@ ARRAY(SELECT extname::text FROM pg_extension);
+
+-- The plain tables that hold the rows of a missing extension's tables.
+CREATE TABLE deis_restore.stand_ins (name text NOT NULL, has_new_schema boolean NOT NULL);
+GRANT SELECT, INSERT, DELETE ON deis_restore.stand_ins TO PUBLIC;
+
+CREATE PROCEDURE deis_restore.stand_in(may_lack boolean, name text, columns text) LANGUAGE plpgsql AS $$
+DECLARE place text := quote_ident((parse_ident(name))[1]);
+BEGIN
+  IF NOT may_lack OR to_regclass(name) IS NOT NULL THEN RETURN; END IF;
+  INSERT INTO deis_restore.stand_ins VALUES (name, to_regnamespace(place) IS NULL);
+  EXECUTE format('CREATE SCHEMA IF NOT EXISTS %s; CREATE TABLE %s (%s)', place, name, columns);
+END $$;
+
+CREATE PROCEDURE deis_restore.set_sequence(may_lack boolean, name text, statement text) LANGUAGE plpgsql AS $$
+BEGIN
+  IF NOT may_lack OR to_regclass(name) IS NOT NULL THEN EXECUTE statement; END IF;
+END $$;
+
+-- A policy of the extension could hide rows from their owner, but not the size of the table.
+CREATE PROCEDURE deis_restore.drop_empty_stand_ins() LANGUAGE plpgsql AS $$
+DECLARE each text; places text[] := ARRAY(SELECT (parse_ident(name))[1] FROM deis_restore.stand_ins WHERE has_new_schema);
+BEGIN
+  FOR each IN DELETE FROM deis_restore.stand_ins WHERE pg_relation_size(to_regclass(name)) = 0 RETURNING name LOOP
+    PERFORM deis_restore.run('DROP TABLE ' || each);
+  END LOOP;
+  FOREACH each IN ARRAY places LOOP PERFORM deis_restore.run(format('DROP SCHEMA %I', each)); END LOOP;
+END $$;
+
+-- They are in pg_catalog, so a dump of this database names them as one of PostgreSQL 18 does. As there, the 12 bits
+-- after the version hold the fraction of the millisecond, so that ids rise.
+CREATE PROCEDURE deis_restore.supply_function(name text)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF to_regprocedure(format('pg_catalog.%I()', name)) IS NOT NULL THEN RETURN; END IF;
+  IF name = 'uuidv4' THEN
+    CREATE FUNCTION pg_catalog.uuidv4() RETURNS uuid PARALLEL SAFE RETURN gen_random_uuid();
+  ELSIF name = 'uuidv7' THEN
+    CREATE FUNCTION pg_catalog.uuidv7(shift interval) RETURNS uuid STRICT PARALLEL SAFE RETURN (
+      SELECT (lpad(to_hex(micros / 1000), 12, '0') || '7' || lpad(to_hex(micros % 1000 * 4096 / 1000), 3, '0')
+        || right(gen_random_uuid()::text, 17))::uuid
+      FROM (SELECT (extract(epoch FROM clock_timestamp() + shift) * 1000000)::bigint) AS clock (micros));
+    CREATE FUNCTION pg_catalog.uuidv7() RETURNS uuid PARALLEL SAFE RETURN pg_catalog.uuidv7(interval '0');
+  END IF;
+END $$;
+
 -- Parents lose their constraints first, and get them back last, so that children keep those of their own. One
 -- transaction can't lock thousands of tables, so these procedures commit after each, unless the file has begun a
 -- transaction.
@@ -155,6 +202,7 @@ CREATE PROCEDURE deis_restore.refresh_later() LANGUAGE sql AS $$ INSERT INTO dei
 CREATE PROCEDURE deis_restore.finish(needed text, others text) LANGUAGE plpgsql AS $$
 DECLARE job deis_restore.postponed; routine record; pinned oid[] := '{}'; each text;
 BEGIN
+  CALL deis_restore.drop_empty_stand_ins();
   CALL deis_restore.put_back(true);
   -- A dump does not name default operator classes, so only the error shows that it uses these extensions.
   FOR each IN SELECT DISTINCT substring(cause FROM 'no default operator class for access method "(gist|gin)"') FROM deis_restore.postponed LOOP

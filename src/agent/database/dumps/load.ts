@@ -11,6 +11,7 @@ import { quoteName, readRows, runSql, SOCKET_ENV } from '../sql';
 import { Adapter } from './adaptSql';
 import { listTables } from './countRows';
 import { readSql } from './dumpFile';
+import { describeStandIns } from './extensionTables';
 import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
 import { readEarlierFailure, readMissing } from './missing';
 import { DumpedRoles, UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
@@ -149,14 +150,15 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(fallBackTo(''))));
   }
   const missing = [...adapter.saved.findDamage(), ...(await readMissing(place, adapter.notes))];
+  const standIns = await describeStandIns(place);
   await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, place);
   const tables = (await listTables(place)).map(({ name }) => name);
   const unprotected = await readRows(v.object({ name: v.string() }), UNPROTECTED_TABLES, place);
   const searchPath = adapter.path.result;
   return {
-    notes: [...adapter.notes],
+    notes: [...adapter.notes, ...standIns],
     missing,
-    wontWork: warnOfRowSecurity(unprotected.map(({ name }) => name)),
+    wontWork: [...warnOfRowSecurity(unprotected.map(({ name }) => name)), ...adapter.newer.wontWork],
     unbound: roles.hasOwnRole ? unprotected.map(({ name }) => name) : [],
     dumpedRows: adapter.rows.of(tables),
     ...(searchPath !== undefined && { searchPath }),

@@ -6,6 +6,7 @@ import { starting } from './names';
 
 /** The statement is from a newer PostgreSQL, so running it again would not help. */
 const SYNTAX_ERROR = '42601';
+const MAY_BE_NEWER = 'It may need PostgreSQL 18, but the cluster has 17.';
 const MAX_OBJECTS = 200;
 const MAX_CHARACTERS = { name: 200, cause: 300, statement: 1_000 };
 
@@ -80,15 +81,21 @@ function describe({ line, statement, state, cause, outcome }: Failure): string {
   }
   if (/^role ".*" does not exist$/.test(cause))
     return `${name} could not be created: ${cause}. The dump's roles were left out, because the app has only its own.`;
+  const place = line === null ? '' : ` It is at line ${line} of the dump's SQL.`;
+  if (state === SYNTAX_ERROR) return `${name} could not be created: ${cause}. ${MAY_BE_NEWER}${place}`;
+  const canRepeat = isRepeatable && statement.length <= MAX_CHARACTERS.statement;
+  return `${name} could not be created: ${cause}.${canRepeat ? ` ${howToRepeat(cause)}${oneLine(statement)}` : place}`;
+}
+
+/** The text before the statement, which by itself would fail in the same way. */
+function howToRepeat(cause: string): string {
   const memory = /^memory required is (\d+) MB/.exec(cause)?.[1];
-  const setting = memory === undefined ? '' : `SET maintenance_work_mem = '${Number(memory) + 1}MB'; `;
-  const advice =
-    isRepeatable && state !== SYNTAX_ERROR && statement.length <= MAX_CHARACTERS.statement
-      ? ` To create it${memory === undefined ? ' later' : ' on nodes with that much free memory'}, run: ${setting}${oneLine(statement)}`
-      : line === null
-        ? ''
-        : ` It is at line ${line} of the dump's SQL.`;
-  return `${name} could not be created: ${cause}.${advice}`;
+  if (memory !== undefined)
+    return `To create it on nodes with that much free memory, run: SET maintenance_work_mem = '${Number(memory) + 1}MB'; `;
+  // pg_dump names only built-in functions without their schema.
+  if (/^function \w+\(.*does not exist$/.test(cause))
+    return `${MAY_BE_NEWER} Create a function of that name yourself, or replace its call, and then run: `;
+  return cause.endsWith('does not exist') ? 'Once that exists, run: ' : 'To create it later, run: ';
 }
 
 /** Reads the outcome of a restore that has reached its end. Adds to `notes` what is complete, but needs the user's attention. */

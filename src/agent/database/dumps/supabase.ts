@@ -3,7 +3,7 @@ import { blankOut } from '../../../core/deploy/sql/lexer';
 import { quoteName } from '../sql';
 import { bytesOfParts, FULL_NAME, NAME, oneOf, starting } from './names';
 
-const SCHEMA = oneOf('auth|storage|supabase_functions|supabase_migrations|realtime|net|cron|pgmq|pgsodium|vault');
+const SCHEMA = oneOf('auth|storage|supabase_functions|supabase_migrations|realtime');
 const ROLE = oneOf('anon|authenticated|service_role|dashboard_user|supabase_\\w+');
 
 export const POLICY_OF_API = starting(

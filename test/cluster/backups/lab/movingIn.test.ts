@@ -71,15 +71,65 @@ describe('a dump from another host', () => {
 
   it('from PostgreSQL 18 lacks only what 17 does not have', async () => {
     const loaded = await load(fixture('postgres18'));
-    assert.deepEqual(loaded.missing, [
-      'The default of public.items.id could not be created: function uuidv7() does not exist. To create it later, run: ALTER TABLE ONLY public.items ALTER COLUMN id SET DEFAULT uuidv7();',
-    ]);
+    assert.deepEqual(loaded.missing, []);
     const insert = (table: string, price: number): Promise<string> =>
       loaded.ask(`INSERT INTO ${table} (id, price, kind) VALUES (gen_random_uuid(), ${price}, 1) RETURNING label`);
     assert.equal(await loaded.ask('SELECT twice FROM items'), '8');
     assert.equal(await insert('items', 1), 'a, NOT NULL (');
     await assert.rejects(insert('items', 0), /positive/);
     await assert.rejects(insert('shoes', 1), /"size"/);
+  });
+
+  it('from PostgreSQL 18 makes rising ids of version 7, also after our own backup', async () => {
+    const first = await load(fixture('postgres18'));
+    assert.match(first.notes.join(), /function uuidv7 of version 18/);
+    for (const loaded of [await load(await backUp(first)), first]) {
+      const facts = `WITH new AS (INSERT INTO items (price, kind) SELECT generate_series(1, 500), 1 RETURNING *)
+        SELECT array_agg(price ORDER BY id) = array_agg(price ORDER BY price), min(uuid_extract_version(id)),
+          bool_and(abs(('x' || left(replace(id::text, '-', ''), 12))::bit(48)::bigint / 1000 - extract(epoch FROM now())) < 60) FROM new`;
+      assert.equal(await loaded.ask(facts), 't|7|t');
+    }
+  });
+
+  it('keeps a uuidv7 of its own, and gets ours for the body of a function', async () => {
+    const caller = `${HEADER}CREATE FUNCTION public.next() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN uuidv7(); END';`;
+    const own = await load(`${caller} CREATE FUNCTION public.uuidv7() RETURNS text RETURN 'own';`);
+    assert.equal(await own.ask('SELECT next()'), 'own');
+    assert.match(await (await load(caller)).ask('SELECT next()'), /^.{14}7/);
+  });
+
+  it('gets advice that works for another function of PostgreSQL 18', async () => {
+    const loaded = await load(fixture('postgres18').replace("'a, NOT NULL ('::text", "casefold('A'::text)"));
+    const [, sql = ''] = /may need PostgreSQL 18.* Create a function .* run: (.*)/.exec(loaded.missing.join()) ?? [];
+    await loaded.ask(`CREATE FUNCTION casefold(text) RETURNS text RETURN lower($1); ${sql}`);
+    assert.equal(await loaded.ask('INSERT INTO items (price, kind) VALUES (1, 1) RETURNING label'), 'a');
+  });
+
+  it('is restored without the extensions that its tables do not use, and keeps their rows', async () => {
+    const loaded = await load(fixture('unusedExtensions'));
+    assert.deepEqual(
+      loaded.missing.map((each) => /^The extension (\w+) /.exec(each)?.[1]),
+      ['pg_cron', 'postgis', 'postgis_topology', 'timescaledb'],
+    );
+    assert.match(
+      loaded.notes.join(),
+      /^The extensions of these tables .*: _timescaledb_catalog\.metadata, cron\.job\.$/,
+    );
+    assert.equal(await loaded.ask("INSERT INTO notes (body) VALUES ('b'); SELECT * FROM notes"), '1|a\n2|b');
+    assert.equal(await loaded.ask('SELECT command FROM cron.job'), 'VACUUM');
+    const left = "SELECT to_regclass('spatial_ref_sys'), to_regnamespace('_timescaledb_config')";
+    assert.equal(await loaded.ask(left), '|');
+    assert.deepEqual((await load(await backUp(loaded))).missing, []);
+  });
+
+  it('fails for rows without a table, unless an extension is missing, and for a table that needs one', async () => {
+    const dump = fixture('unusedExtensions');
+    await assert.rejects(
+      load(dump.replaceAll(/pg_cron .*|(?:postgis|timescaledb)\w* .*/g, 'citext;')),
+      /spatial_ref_sys/,
+    );
+    const chunk = 'CREATE TABLE _timescaledb_internal._hyper_1_1_chunk () INHERITS (public.notes);\nCOPY';
+    await assert.rejects(load(dump.replace('COPY', chunk)), /_timescaledb_internal.* An earlier failure/);
   });
 
   it('names an extension that does not exist here, and fails only if rows need it', async () => {

@@ -21,6 +21,7 @@ import type { Stream } from '../stream';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
+import { requireOpenPaths } from './requireOpenPaths';
 import { gate } from '../gate/gate';
 import { waitForResumed, warnOfPaused } from './resumedWorkers';
 
@@ -124,6 +125,7 @@ export async function setModes(agent: Agent, stream: Stream, { app, ...changes }
   const state = await readState();
   const site = appsOfSite(state, app).flatMap((name) => state.apps.find((each) => each.name === name) ?? []);
   if (site[0]?.name !== app) throw noSuchApp(app);
+  requireOpenPaths(agent, changes.openPaths);
   const { modes, generated } = decidePassword(site, changes);
   const ofSite = { ...modes, ...decideMaintenance(site, changes) };
   const ofApp = changes.areJobsOff === undefined ? {} : { areJobsOff: changes.areJobsOff || undefined };

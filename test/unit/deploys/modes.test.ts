@@ -258,6 +258,18 @@ describe('Maintenance', () => {
 });
 
 describe('The modes', () => {
+  it('open a path below /.well-known that the routers do not use, once every agent can read that', async (t) => {
+    const { deis, modesOf, setAgents } = await start(t, { isDeployed: false });
+    const open = '/.well-known/apple-app-site-association';
+    for (const path of ['/.well-known', '/.well-known/acme-challenge/a', '/.well-known/deis-open', '/health-check'])
+      assert.match((await deis(`password:on --open ${path}`)).stderr, /routers need/);
+    await setAgents(10);
+    assert.match((await deis(`password:on --open ${open}`)).stderr, /needs a newer agent on node-3/);
+    await setAgents(11);
+    await deis(`password:on --open ${open}`);
+    assert.deepEqual(modesOf('shop')?.password?.open, [open]);
+  });
+
   it('are refused until every node has the new agent', async (t) => {
     const { deis, modesOf, set, setAgents } = await start(t, { isDeployed: false });
     await setAgents(9);

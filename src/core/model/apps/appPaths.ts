@@ -13,18 +13,20 @@ export interface AppPath {
 export const PATH_LIMITS = { count: 20, prefix: 100 } as const;
 
 /** Certificate authorities and health checks ask the routers for these. */
-const RESERVED_SEGMENTS = ['.well-known', 'health-check'];
+const RESERVED = ['/.well-known', '/health-check'];
 
-/** A prefix is written into HAProxy's files, so it has no character with a meaning there. */
-export function prefixProblem(prefix: string): string | undefined {
+export const prefixProblem = (prefix: string): string | undefined => pathProblem(prefix, RESERVED);
+
+/** A path is written into HAProxy's files, so it has no character with a meaning there. It must not overlap one of `reserved`. */
+export function pathProblem(prefix: string, reserved: readonly string[]): string | undefined {
   if (!prefix.startsWith('/')) return 'A path must begin with a slash, such as /api.';
   const wrong = /[^\w./~-]/u.exec(prefix)?.[0];
   if (wrong !== undefined) return `${quoted(wrong)} is not allowed in a path. Use letters, digits and - _ . ~ /.`;
   const segments = prefix.split('/').slice(1);
   if (segments.some((segment) => ['', '.', '..'].includes(segment)))
     return 'A path needs a name after each slash, such as /api or /api/v1.';
-  const reserved = RESERVED_SEGMENTS.find((segment) => segment === segments[0]);
-  if (reserved !== undefined) return `The routers need /${reserved} themselves. Choose another path.`;
+  const needed = reserved.find((each) => `${prefix}/`.startsWith(`${each}/`) || each.startsWith(`${prefix}/`));
+  if (needed !== undefined) return `The routers need ${needed} themselves. Choose another path.`;
   return lengthProblem('The path', prefix, PATH_LIMITS.prefix);
 }
 

@@ -1,6 +1,6 @@
 /** A password, paused work and maintenance. They belong to the app, so they need no release, and no rollback changes them. */
 import { joinNames } from '../format';
-import { prefixProblem } from './appPaths';
+import { pathProblem } from './appPaths';
 import { formatUtc } from './jobs';
 
 /** What is shown of them. It has no secret. */
@@ -86,10 +86,12 @@ export const modesForPrograms = (modes: AppModes = {}) => ({
   maintenance: modes.maintenance !== undefined,
 });
 
+const OF_ROUTERS = ['/.well-known/acme-challenge', '/.well-known/deis-open', '/health-check'];
+
 export function openPathsProblem(paths: readonly string[]): string | undefined {
   if (paths.length > MODE_LIMITS.openPaths)
     return `The list has ${paths.length} open paths, but the limit is ${MODE_LIMITS.openPaths}.`;
-  return paths.map(prefixProblem).find((problem) => problem !== undefined);
+  return paths.map((path) => pathProblem(path, OF_ROUTERS)).find((problem) => problem !== undefined);
 }
 
 export const PAGE_TOO_LARGE = `The maintenance page is larger than ${MODE_LIMITS.pageBytes} bytes, which is the limit. Load its pictures and fonts from another site.`;

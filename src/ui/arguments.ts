@@ -101,7 +101,11 @@ export class Arguments {
   /** What the caller allows the gate. */
   consent(): Consent {
     const dismiss = this.has(DISMISS_OPTION) ? [this.string(DISMISS_OPTION)] : [];
-    return consentOf('api', (name) => this.boolean(name, false), dismiss);
+    const has = (option: string): boolean => {
+      const [name = '', value] = option.split('=');
+      return value === undefined ? this.boolean(name, false) : this.values[name] === value;
+    };
+    return consentOf('api', has, dismiss);
   }
 
   #describeActual(value: unknown): string {

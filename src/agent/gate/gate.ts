@@ -15,9 +15,20 @@ import { staleCommit } from './commits';
 import { erasesFiles } from './files';
 import { leavesData } from './outsideData';
 import type { Finding, Proposal, Rule } from './rule';
+import { rowSecurity } from './rowSecurity';
 import { workRuns } from './runningWork';
+import { newSteps, openSql, unfinishedInit } from './sql';
 
-const RULES: Readonly<Record<RuleCode, Rule>> = { erasesFiles, leavesData, staleCommit, workRuns };
+const RULES: Readonly<Record<RuleCode, Rule>> = {
+  erasesFiles,
+  leavesData,
+  staleCommit,
+  workRuns,
+  newSteps,
+  openSql,
+  unfinishedInit,
+  rowSecurity,
+};
 
 type Sender = Pick<Stream, 'signal' | 'send' | 'consent'>;
 

@@ -1,7 +1,5 @@
-/** What a push does about the SQL steps that its app's database lacks. It decides before the build. */
-import { offerSql } from '../../core/deploy/sql/offer';
-import { findUnboundStep } from '../../core/deploy/sql/rowSecurity';
-import { answerTo, describeRefusal } from '../../core/deploy/sql/withoutUser';
+/** Which of the SQL steps that its app's database lacks a push applies. */
+import { answerTo, offerSql } from '../../core/deploy/sql/offer';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { plannedApp, type KeptPlan } from '../../core/model/deploys/keptPlan';
 import {
@@ -37,9 +35,8 @@ export function refuseUnfinishedPlan(app: string, plan: KeptPlan | undefined): v
   );
 }
 
-/** @throws AgentError invalidInput if there are new steps, and the push says nothing about them */
+/** @throws AgentError invalidInput if the push has a wrong order */
 export async function answerForPush(
-  app: string,
   tables: Tables | undefined,
   askForOpen: (files: SqlFileHash[]) => Promise<OpenSqlFiles | undefined>,
 ): Promise<SqlAnswer | undefined> {
@@ -47,10 +44,5 @@ export async function answerForPush(
   const files = tables === undefined ? [] : listSqlFiles(tables);
   const open = files.length < 2 ? undefined : await askForOpen(files);
   if (tables === undefined || open === undefined) return undefined;
-  const offer = offerSql(tables, open);
-  const answer = answerTo(offer, order);
-  const refusal =
-    describeRefusal(app, offer, order, (each) => `push with -o sql=${each}`) ?? findUnboundStep(tables, answer);
-  if (refusal !== undefined) throw new AgentError('invalidInput', refusal);
-  return answer;
+  return answerTo(offerSql(tables, open), order);
 }

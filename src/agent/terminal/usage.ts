@@ -22,6 +22,7 @@ export const FLAGS = {
   '--keep-running': {
     effect: 'Restores although an app of the site has scheduled jobs or workers that are not paused.',
   },
+  '--ignore-row-security': { effect: "Restores although the dump's row level security does not bind the app." },
   '--open': { value: 'PATH', effect: 'This path and all below it need no password. It can be repeated.' },
   '--page': { effect: `Reads your own HTML page from standard input, up to ${MODE_LIMITS.pageBytes} bytes.` },
   '--raw': { effect: 'Passes input, output and errors through byte for byte. It hides nothing, not even secrets.' },
@@ -151,7 +152,7 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   'pg:restore': {
     example: '-a APP [NAME] --force < app.dump',
     summary: "Replaces the app's database with the dump on standard input.",
-    flags: ['--app', '--force', '--allow-missing', '--keep-running'],
+    flags: ['--app', '--force', '--allow-missing', '--keep-running', '--ignore-row-security'],
     note: 'It always needs -a. A dump that is cut off changes nothing, and Restore Database in VS Code can undo a restore. To copy a database, write: deis pg:dump -a FROM | deis pg:restore -a TO --force',
   },
 };

@@ -4,7 +4,16 @@
  */
 import { ClusterError } from './errors';
 
-export const RULE_CODES = ['erasesFiles', 'leavesData', 'staleCommit', 'workRuns'] as const;
+export const RULE_CODES = [
+  'erasesFiles',
+  'leavesData',
+  'staleCommit',
+  'workRuns',
+  'newSteps',
+  'openSql',
+  'unfinishedInit',
+  'rowSecurity',
+] as const;
 export type RuleCode = (typeof RULE_CODES)[number];
 
 /** One thing that a change would harm, such as a folder or a variable. */
@@ -60,11 +69,15 @@ export type Entrance = 'api' | 'push' | 'terminal';
 interface Wording {
   /** What is safer than going on. */
   readonly instead: string;
+  /** The option that does that. */
+  readonly safely?: string;
   /** Completes "To …, add this option". */
   readonly goal: string;
-  /** An entrance without an option can't make such a change. */
+  /** An entrance without an option can't make such a change. One with a value is written `NAME=VALUE`. */
   readonly options: Partial<Record<Entrance, string>>;
 }
+
+const SKIP_SQL = { api: 'sql=skip', push: 'sql=skip' };
 
 const WORDINGS: Readonly<Record<RuleCode, Wording>> = {
   erasesFiles: {
@@ -87,6 +100,27 @@ const WORDINGS: Readonly<Record<RuleCode, Wording>> = {
     goal: 'restore anyway',
     options: { api: 'keepRunning', terminal: 'keep-running' },
   },
+  newSteps: {
+    instead: 'To run the new steps before the release,',
+    safely: 'sql=apply',
+    goal: 'release without them this once',
+    options: SKIP_SQL,
+  },
+  openSql: {
+    instead: 'Without that SQL, the new code may fail.',
+    goal: 'release anyway this once',
+    options: SKIP_SQL,
+  },
+  unfinishedInit: {
+    instead: 'To run "init" again, drop those tables with Open psql, and repeat the deploy.',
+    goal: 'release without it this once',
+    options: SKIP_SQL,
+  },
+  rowSecurity: {
+    instead: 'Customers may then see the rows of others.',
+    goal: 'go on without that protection',
+    options: { api: 'ignoreRowSecurity', push: 'ignore-row-security', terminal: 'ignore-row-security' },
+  },
 };
 
 const SPELLINGS: Readonly<Record<Entrance, (option: string, value?: string) => string>> = {
@@ -98,9 +132,12 @@ const SPELLINGS: Readonly<Record<Entrance, (option: string, value?: string) => s
 /** Its value is the tokens of refusals, joined by commas. */
 export const DISMISS_OPTION = 'dismiss';
 
-/** The options of an entrance that lift a rule. */
+/** The order `sql` of a push or an API caller answers these. */
+export const isAboutSql = ({ code }: Pick<Refusal, 'code'>): boolean => WORDINGS[code].options === SKIP_SQL;
+
+/** The options of an entrance that lift a rule, and have no value. */
 export const optionsOf = (entrance: Entrance): string[] =>
-  RULE_CODES.flatMap((code) => WORDINGS[code].options[entrance] ?? []);
+  RULE_CODES.flatMap((code) => WORDINGS[code].options[entrance] ?? []).filter((option) => !option.includes('='));
 
 /** `has` says whether the sender has given an option. `dismiss` are the values of that option. */
 export const consentOf = (
@@ -119,14 +156,15 @@ export const consentOf = (
 
 /** The whole message of a refused change: each cause, and the option that lifts it at this entrance. */
 export function describeRefusals(refusals: readonly Refusal[], entrance: Entrance): string {
-  const spell = SPELLINGS[entrance];
+  const spell = (option: string): string => SPELLINGS[entrance](...(option.split('=') as [string, string?]));
   const ways = [...new Set(refusals.map(({ code }) => code))].map((code) => {
-    const { instead, goal, options } = WORDINGS[code];
+    const { safely, goal, options, ...wording } = WORDINGS[code];
+    const instead = safely === undefined ? wording.instead : `${wording.instead} ${spell(safely)}.`;
     const option = options[entrance];
     return option === undefined ? instead : `${instead} To ${goal}, ${spell(option)}.`;
   });
   const tokens = refusals.flatMap(({ token }) => token ?? []).join();
-  const dismissal = `To dismiss exactly the named files and folders for good, ${spell(DISMISS_OPTION, tokens)}.`;
+  const dismissal = `To dismiss exactly what is named here for good, ${spell(`${DISMISS_OPTION}=${tokens}`)}.`;
   const causes = refusals.map(({ text }) => text);
   return [...causes, 'So nothing was changed.', ...ways, ...(tokens === '' ? [] : [dismissal])].join(' ');
 }

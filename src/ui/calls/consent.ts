@@ -9,7 +9,7 @@ import {
 } from '../../core/model/gate';
 import type { OperationContext } from '../../core/model/cluster/requests';
 import { cancelled } from '../../core/model/errors';
-import { confirm, showWarning } from '../dialogs';
+import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
 import type { FoundApp } from './findApp';
@@ -23,6 +23,12 @@ interface Question {
   readonly advice: string;
   readonly button: string;
 }
+
+const ABOUT_SQL: Question = {
+  question: 'The new code may need SQL that its database has not got. Deploy anyway?',
+  advice: 'Without that SQL, the new code may fail.',
+  button: 'Deploy Without It',
+};
 
 const QUESTIONS: Readonly<Record<Exclude<RuleCode, 'erasesFiles'>, Question>> = {
   leavesData: {
@@ -40,7 +46,22 @@ const QUESTIONS: Readonly<Record<Exclude<RuleCode, 'erasesFiles'>, Question>> = 
     advice: 'To pause them first, cancel and open App Settings.',
     button: 'Restore Anyway',
   },
+  newSteps: ABOUT_SQL,
+  openSql: ABOUT_SQL,
+  unfinishedInit: {
+    question: 'The database may lack some of its tables. Deploy anyway?',
+    advice: 'To run "init" again, cancel and drop its tables with Open psql.',
+    button: 'Deploy Without It',
+  },
+  rowSecurity: {
+    question: 'Go on without row level security?',
+    advice: 'Customers may then see the rows of others.',
+    button: 'Go On Without It',
+  },
 };
+
+const DISMISS = 'Dismiss and Deploy';
+const WHEN_TO_DISMISS = 'Dismiss what you have done by hand. It then stops no later deploy.';
 
 const keysOf = (refusals: readonly Refusal[]): string[] => refusals.flatMap(({ facts }) => facts.map(({ key }) => key));
 
@@ -67,8 +88,19 @@ export class UserApprover implements Approver {
     const found = [...refusals, ...warnings.filter(({ code }) => code === 'staleCommit')];
     for (const [code, { question, advice, button }] of Object.entries(QUESTIONS)) {
       const texts = found.flatMap((each) => (each.code === code ? each.text : []));
-      if (texts.length > 0 && !(await confirm(question, [...texts, '', advice].join('\n'), button))) throw cancelled();
-      this.accept(refusals.filter((each) => each.code === code));
+      if (texts.length === 0) continue;
+      const refused = refusals.filter((each) => each.code === code);
+      const tokens = refused.flatMap(({ token }) => token ?? []);
+      const detail = [...texts, '', advice, ...(tokens.length > 0 ? [WHEN_TO_DISMISS] : [])].join('\n');
+      const chosen = await showWarning(
+        question,
+        { modal: true, detail },
+        button,
+        ...(tokens.length > 0 ? [DISMISS] : []),
+      );
+      if (chosen === undefined) throw cancelled();
+      if (chosen === DISMISS) this.#dismissed.push(...tokens);
+      this.accept(refused);
     }
     for (const refusal of refusals) if (refusal.code === 'erasesFiles') await this.#askToErase(refusal, isAhead);
   }

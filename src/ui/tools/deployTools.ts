@@ -17,6 +17,7 @@ import {
   checkChange,
   hidingOf,
   hidingValues,
+  NEEDS_SQL,
   NO_CLUSTER,
   readApps,
   type Tool,
@@ -35,9 +36,6 @@ const SQL_LINES = {
   apply: 'New numbered SQL files run in the database first. They can change or drop data, and no rollback undoes that.',
   skip: 'New SQL files do not run, so code that needs them will fail.',
 } as const;
-
-const NEEDS_SQL =
-  'The database lacks new SQL files. Call deisDeploy with "sql": "apply" to run them first, or with "sql": "skip" to release without them.';
 
 /** A model must not upload any other folder of this computer, not even through a link. */
 async function findFolder({ args }: ToolCall): Promise<string> {

@@ -13,7 +13,7 @@ import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 import { breakLinks } from '../breakLinks';
-import { refusalsOf, type GateWarning, type Refusal, type Verdict } from '../../core/model/gate';
+import { isAboutSql, refusalsOf, type GateWarning, type Refusal, type Verdict } from '../../core/model/gate';
 import type { PlainRequests } from '../../core/ports/plainRequests';
 
 export interface ToolCall {
@@ -75,6 +75,9 @@ export function findApp(call: ToolCall, ...allowed: string[]): FoundApp {
 }
 
 /** VS Code may run a tool without its confirmation, so no tool has an option that lifts a rule of the gate. */
+export const NEEDS_SQL =
+  'The database lacks SQL. Call deisDeploy with "sql": "apply" to run the new numbered files of "init" first, or with "sql": "skip" to release without that SQL.';
+
 const ONLY_USER =
   'Only the user can agree to that. Ask the user to make this change in the editor, which asks first and can copy files.';
 
@@ -173,7 +176,7 @@ function describeFailure(error: unknown): Outcome {
   const refusals = refusalsOf(error);
   if (refusals.length > 0)
     return {
-      said: `Nothing was changed, because this would do the harm that is shown below. ${ONLY_USER}`,
+      said: `Nothing was changed, because this would do the harm that is shown below. ${refusals.every(isAboutSql) ? NEEDS_SQL : ONLY_USER}`,
       output: () => causesOf(refusals),
     };
   const { advice, nextStep } = isDeployFailure(error) ? error : {};

@@ -81,7 +81,7 @@ for (const [writesAppFile, how] of WAYS) {
         site.computer.write({ [`${place}002_phone.sql`]: Object.values(PHONE).join() });
         const line = new RegExp(`Add "${place}" to the end of "sql"`);
         for (const way of [() => site.computer.push('shop'), () => site.computer.deployAsProgram('shop')])
-          assert.match(textOf(await way()), /has not applied \S*002_phone.sql/);
+          assert.match(textOf(await way(), 'error'), /has not got \S*002_phone.sql/);
         assert.match(textOf(await site.deploy(CHOOSE, '002'), 'dialog'), line);
         assert.deepEqual([site.applied, askedAboutSql(await site.deploy())], [['002_phone.sql'], []]);
       });
@@ -139,7 +139,7 @@ for (const [writesAppFile, how] of WAYS) {
       });
       computer.write({ ...large('002', 600_000), ...large('003', 600_000), ...large('004', 1_100_000) });
       const text = textOf(await computer.push('shop'));
-      assert.match(text, /not applied migrations\/002.sql, migrations\/003.sql[^]*004.sql.*more than 1 MB/);
+      assert.match(text, /not got migrations\/002.sql, migrations\/003.sql[^]*004.sql.*more than 1 MB/);
       assert.match(textOf(await computer.deploy('', pickingAll), 'error'), /choose fewer/);
       await deploy(CHOOSE, '002');
       await deploy(CHOOSE, '003');

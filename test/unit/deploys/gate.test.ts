@@ -7,6 +7,7 @@ import { changeValues } from '../../../src/ui/calls/changeValues';
 import { openEditorOn } from './codingAgent';
 import { answering, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
+import { fakeDatabase, PHONE, USERS } from './sqlSite';
 import { openTerminal } from './terminal';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
@@ -24,11 +25,23 @@ async function openShop(t: TestContext) {
 }
 type Shop = Awaited<ReturnType<typeof openShop>>;
 
+/** Gives the app a database, and deploys `init` with the first of each dialog's buttons. */
+async function addTables({ computer }: Shop, init: object = { sql: ['migrations/'] }) {
+  const { database } = fakeDatabase(computer);
+  const site = { env: { STORE_URL: OLD }, database: true, init };
+  computer.commit({ ...USERS, 'deis.jsonc': JSON.stringify({ version: 1, apps: { site } }) });
+  await computer.deployFromRow('shop', ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined));
+  return database;
+}
+const withUsers = (more: string) => ({ 'migrations/001_users.sql': `${Object.values(USERS).join()} ${more}` });
+
 interface Case {
   readonly arrange: (shop: Shop) => Promise<unknown> | void;
   readonly cause: RegExp;
   /** The editor's button. */
   readonly button: string;
+  /** What a chat tool is told, if it has an option of its own. */
+  readonly forTool?: RegExp;
   /** A change of variables that the rule refuses too. */
   readonly values?: Record<string, string>;
 }
@@ -54,6 +67,35 @@ const CASES: Record<Exclude<RuleCode, 'workRuns'>, Case> = {
     },
     cause: /does not contain commit/,
     button: 'Deploy Anyway',
+  },
+  newSteps: {
+    arrange: (shop) => addTables(shop).then(() => shop.computer.write(PHONE)),
+    cause: /002_phone\.sql/,
+    button: 'Apply',
+    forTool: /"sql": "apply"/,
+  },
+  openSql: {
+    arrange: (shop) => addTables(shop).then(() => shop.computer.write(withUsers('CREATE TABLE notes (id int);'))),
+    cause: /001_users\.sql have changed/,
+    button: 'Deploy Without',
+    forTool: /"sql": "skip"/,
+  },
+  unfinishedInit: {
+    async arrange(shop) {
+      Object.assign(await addTables(shop, { command: 'create' }), { tables: 0, scriptCode: 1 });
+      await shop.computer.deployAsProgram('shop');
+    },
+    cause: /"create" of "init" has not finished/,
+    button: 'Deploy Without',
+    forTool: /"sql": "skip"/,
+  },
+  rowSecurity: {
+    async arrange(shop) {
+      Object.assign(await addTables(shop), { tables: 0, record: [] });
+      shop.computer.write(withUsers('CREATE ROLE app; ALTER TABLE users ENABLE ROW LEVEL SECURITY;'));
+    },
+    cause: /row level security of users/,
+    button: 'Go On',
   },
 };
 
@@ -150,8 +192,8 @@ describe('The gate', () => {
       const input = tool === 'deis_deploy' ? {} : { values: given.values };
       const all = { ...input, eraseData: true, force: true, replaceAddress: true };
       const refusal = await assertRefused(shop, async () => (await useTool(tool, all)).text);
-      assert.match(refusal, /Ask the user/);
-      assert.doesNotMatch(refusal, /pass "/);
+      assert.match(refusal, given.forTool ?? /Ask the user/);
+      assert.doesNotMatch(refusal, /pass "(?!sql)/);
     });
   }
 

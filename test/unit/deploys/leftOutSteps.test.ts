@@ -74,7 +74,7 @@ describe('A step that waits for a left-out file', () => {
 
   it('holds the later steps, and stops a push and a program unless they skip it', async (t) => {
     const { computer, applied, code } = await withWaiting(t);
-    const refusal = /002_drop.sql runs only if you pick it, because it removes data/;
+    const refusal = /002_drop.sql runs only if you pick it in Deploy App, because it removes data/;
     assert.match(textOf(await computer.push('shop'), 'error'), refusal);
     assert.match(textOf(await computer.deployAsProgram('shop', '', { sql: 'apply' }), 'error'), refusal);
     assert.equal(code(), 'old');

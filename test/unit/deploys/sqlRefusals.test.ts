@@ -44,27 +44,21 @@ describe('A later SQL file that turns on row level security', () => {
   const ENABLE = 'ALTER TABLE users ENABLE ROW LEVEL SECURITY;';
   const INIT = withInit({ sql: ['migrations/'] });
 
-  it('is refused for the window, a program and a push if the project has a role, until it forces it', async (t) => {
-    const role = { 'migrations/002_role.sql': 'CREATE ROLE app_user;' };
-    const { computer, applied, code, deploy } = await deployWithSql(t, { ...USERS, ...role, ...INIT });
-    computer.write({ 'migrations/003_tenants.sql': ENABLE });
-    pushWith(t, 'sql=apply');
-    for (const release of [
-      () => deploy(APPLY),
-      () => computer.deployAsProgram('shop', '', { sql: 'apply' }),
-      () => computer.push('shop'),
-    ])
-      assert.match(textOf(await release(), 'error'), /003_tenants\.sql.*security of users has no effect.*FORCE ROW/);
-    assert.deepEqual([applied, code()], [[], 'old']);
-
-    computer.write({ 'migrations/004_force.sql': 'ALTER TABLE users FORCE ROW LEVEL SECURITY;' });
+  it('runs together with a later one that forces it', async (t) => {
+    const { computer, applied, deploy } = await deployWithSql(t, { ...USERS, ...INIT });
+    computer.write({
+      'migrations/002_tenants.sql': `CREATE ROLE app_user; ${ENABLE}`,
+      'migrations/003_force.sql': 'ALTER TABLE users FORCE ROW LEVEL SECURITY;',
+    });
     await deploy(APPLY);
-    assert.deepEqual([applied, code()], [['003_tenants.sql', '004_force.sql'], 'new']);
+    assert.deepEqual(applied, ['002_tenants.sql', '003_force.sql']);
   });
 
   it('runs in a project without a role, whose app has always owned its tables', async (t) => {
     const { computer, applied, deploy } = await deployWithSql(t, { ...USERS, ...INIT });
-    computer.write({ 'migrations/002_tenants.sql': ENABLE });
+    computer.write({
+      'migrations/002_tenants.sql': `-- GRANT it TO someone later\n${ENABLE} GRANT SELECT ON users TO PUBLIC;`,
+    });
     await deploy(APPLY);
     assert.deepEqual(applied, ['002_tenants.sql']);
   });

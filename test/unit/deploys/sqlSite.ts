@@ -20,15 +20,13 @@ export const withInit = (init: object): Files => ({
 });
 export const APPLY = 'Apply and Deploy';
 
-/** An app whose first deploy has applied `files`. `applied` has only the later ones. */
-export async function deployWithSql(t: TestContext, files: Files, writesAppFile = true, answer?: string) {
-  const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
-  computer.writesAppFile = writesAppFile;
+/** For the apps to which this computer adds a database. A script of `init` creates tables, and ends with `database.scriptCode`. */
+export function fakeDatabase(computer: Computer) {
+  const { cluster } = computer;
   const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
   computer.core.databases.add = (_, app) =>
     cluster.onAgent(() => updateApp(app, (old) => ({ ...old, database: { url } })));
-  const database = { tables: 0, record: [] as readonly string[], exitCode: 0 };
+  const database = { tables: 0, record: [] as readonly string[], exitCode: 0, scriptCode: 0 };
   const applied: string[] = [];
   const applySchema: ApplySchema = async (_connection, sql, _signal, { record } = {}) => {
     if (sql.some(({ text }) => text.includes('typo'))) throw new AgentError('failed', 'A file has failed.');
@@ -41,7 +39,9 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
   for (const node of cluster.nodes.nodes) {
     node.program = {
       get code() {
-        return database.exitCode;
+        if (node.commands.at(-1)?.includes('--attach') !== true) return database.exitCode;
+        database.tables = 1;
+        return database.scriptCode;
       },
       get output() {
         const asksForRecord = node.commands.at(-1)?.includes('obj_description') === true;
@@ -50,13 +50,28 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
     };
     Object.assign(node.agent, { applySchema });
   }
+  return { database, applied };
+}
+
+/** An app whose first deploy has applied `files`. `applied` has only the later ones. */
+export async function deployWithSql(t: TestContext, files: Files, writesAppFile = true, answer?: string) {
+  const site = await startWithSql(t, files, writesAppFile);
   const confirm = answering('Deploy');
-  const shown = await computer.deploy('', (asked) => {
+  const shown = await site.computer.deploy('', (asked) => {
     const isAboutSql = asked.choices.some((each) => each.startsWith('Dismiss'));
     return isAboutSql ? asked.choices[0] : (confirm(asked) ?? asked.choices.find((each) => each === answer));
   });
-  const first = { shown, applied: applied.splice(0) };
-  computer.write({ code: 'new' });
+  const first = { shown, applied: site.applied.splice(0) };
+  site.computer.write({ code: 'new' });
+  return { ...site, first };
+}
+
+/** The same before its first deploy. */
+export async function startWithSql(t: TestContext, files: Files, writesAppFile = true) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
+  computer.writesAppFile = writesAppFile;
+  const { database, applied } = fakeDatabase(computer);
   const deploy = (...answers: string[]) => computer.deploy('', answering(...answers));
   /** Takes the first button of each dialog. */
   const deployQuickly = () => computer.deploy('', ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined));
@@ -65,7 +80,6 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
     cluster,
     computer,
     database,
-    first,
     applied,
     deploy,
     deployQuickly,

@@ -227,17 +227,15 @@ for (const [who, release] of Object.entries(UNATTENDED))
       assert.deepEqual(applied, ['003_mail.sql', '002_copy.sql', '004_drop.sql']);
     });
 
-    it('is not stopped by a database that is down, outside the cluster or without a record', async (t) => {
+    it('is not stopped by a database that is outside the cluster or without a record', async (t) => {
       const site = await deployed(t);
       const { computer, database, applied } = site;
       computer.write(PHONE);
-      database.exitCode = 2;
-      const shown = await release(site);
-      database.exitCode = 0;
-      await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
-      shown.push(...(await release(site)), ...(await release(site, 'apply')));
-      await computer.setConfig('shop', { DB_HOST: null });
+      await release(site, 'skip');
       database.record = [];
+      const shown = [...(await release(site)), ...(await release(site, 'apply'))];
+      await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
+      computer.write(MAIL);
       shown.push(...(await release(site)), ...(await release(site, 'apply')));
       assert.deepEqual([textOf(shown, 'error'), applied], ['', []]);
     });

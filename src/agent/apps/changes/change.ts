@@ -196,7 +196,8 @@ async function carryOut(
   const { tables } = wanted;
   const isRelease = app.releases[0]?.id === id;
   const data = isRelease ? withRevisedStop(wanted.data) : wanted.data;
-  const hashes = hashesAfter(app, tables);
+  // The gate may have dismissed SQL files since `app` was read.
+  const hashesOf = (record: AppRecord) => hashesAfter(tables === undefined ? app : record, tables);
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
   // The release command may need those files too.
@@ -218,7 +219,7 @@ async function carryOut(
       tables !== undefined &&
       (await createTables(agent, stream, { app, data, tables, onApplied, noteUnfinished }, watch, before.build))
     )
-      await edit((record) => ({ ...record, ...hashes, schemaHash: data.build?.schemaHash }));
+      await edit((record) => ({ ...record, ...hashesOf(record), schemaHash: data.build?.schemaHash }));
     else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build ?? app);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
       await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
@@ -237,10 +238,10 @@ async function carryOut(
     running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
-    await edit(({ change, plan = running.plan, builtOn, checks, modes, unfinishedInit }) => ({
+    await edit(({ change, plan = running.plan, builtOn, checks, modes, ...record }) => ({
       ...running,
-      ...hashes,
-      unfinishedInit,
+      ...hashesOf(record),
+      unfinishedInit: record.unfinishedInit,
       newFolder,
       change,
       plan,

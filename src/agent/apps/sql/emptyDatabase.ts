@@ -47,7 +47,7 @@ const USUAL_HOST = /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/;
 const REMOTE_HOST = /^(?!127\.)[\w-]{1,63}(?:\.[\w-]{1,63}){2,10}$/;
 
 /** The command may use such a value in place of DATABASE_URL. Whatever its name, a host counts if a value beside it has PostgreSQL's port. */
-function namesOtherDatabase(config: ReleaseData['config']): boolean {
+export function namesOtherDatabase(config: ReleaseData['config']): boolean {
   const values = Object.entries(config);
   const families = values.flatMap(([name, value]) => (value === '5432' ? (/^(.+)PORT$/.exec(name)?.[1] ?? []) : []));
   const isHost = (name: string, value: string): boolean =>

@@ -12,7 +12,7 @@ export interface Gaps {
   readonly steps: SqlFileHash[];
   /** New numbered files that run only if the user picks them. */
   readonly others: SqlFileHash[];
-  /** Files of `init` whose statements have changed without a new step. */
+  /** Numbered files and those of `init` whose statements have changed without a new step. */
   readonly changed: SqlFileHash[];
 }
 
@@ -47,6 +47,11 @@ function isOfInit({ sql, notes = [] }: Tables, { file, hash }: SqlFileHash): boo
   return hash !== SKIPPED_HASH && (sql.some((each) => each.file === file) || !isDoubtful);
 }
 
+const isUnanswered =
+  ({ answer }: Tables) =>
+  ({ file }: SqlFileHash): boolean =>
+    ![answer?.apply, answer?.dismiss, answer?.without].some((names) => names?.includes(file));
+
 /** Without a database's record, only the last release tells what is new. */
 export function findGapsSinceRelease({ tables, app, hasReleaseCommand }: Judged): Gaps {
   const released = listReleased(app);
@@ -66,7 +71,7 @@ export function findGapsSinceRelease({ tables, app, hasReleaseCommand }: Judged)
   );
   return {
     steps: [],
-    others: added.filter((each) => !hasReleaseCommand || isListed(each)),
+    others: added.filter((each) => !hasReleaseCommand || isListed(each)).filter(isUnanswered(tables)),
     changed: hasReleaseCommand || added.length > 0 ? [] : changed,
   };
 }
@@ -84,7 +89,8 @@ function compare({ tables, app }: Judged, lines: readonly string[]) {
   function hasChanged(each: SqlFileHash): boolean {
     const before = entries.get(each.file) ?? released.find(({ file }) => file === each.file);
     const isOpen = open.added.includes(each.file);
-    return before !== undefined && !isOpen && isOfInit(tables, each) && !isSame(each, before);
+    const isWatched = isOfInit(tables, each) || (isNumbered(each) && each.hash !== SKIPPED_HASH);
+    return before !== undefined && !isOpen && isWatched && !isSame(each, before);
   }
   const isKnown = accepted.some(({ file }) => file === KNOWS_ACCEPTED.file);
   const predates = (each: SqlFileHash): boolean =>
@@ -104,11 +110,10 @@ function compare({ tables, app }: Judged, lines: readonly string[]) {
   };
 }
 
-/** `lines` are those of the record of a database that has tables. What the deploy's answer applies or dismisses is no gap. */
+/** `lines` are those of the record of a database that has tables.  */
 export function findGaps(judged: Judged, lines: readonly string[]): Gaps {
   const { steps, others, changed } = compare(judged, lines);
-  const { apply = [], dismiss = [] } = judged.tables.answer ?? {};
-  const isOpen = ({ file }: SqlFileHash): boolean => !apply.includes(file) && !dismiss.includes(file);
+  const isOpen = isUnanswered(judged.tables);
   const { hasReleaseCommand } = judged;
   return {
     steps: steps.filter(isOpen),
@@ -142,4 +147,14 @@ export function hashesAfter(app: Judged['app'], tables: Tables | undefined): Jud
     ({ hash, codeHash }) => (codeHash !== undefined && kept.has(hash) ? [[hash, codeHash] as const] : []),
   );
   return { tableHashes, tableCodeHashes: Object.fromEntries(codeHashes) };
+}
+
+/** For an app without a deis.jsonc. The files that have changed together with a dismissed step count as released too. */
+export function withDismissed(app: AppRecord, { unwatched = [] }: Tables, names: readonly string[]): AppRecord {
+  const known = new Set(listReleased(app).map(({ file }) => basename(file)));
+  const files = unwatched.filter(({ file }) => names.includes(file) || known.has(basename(file)));
+  return {
+    ...app,
+    tableHashes: { ...app.tableHashes, ...Object.fromEntries(files.map(({ file, hash }) => [file, hash])) },
+  };
 }

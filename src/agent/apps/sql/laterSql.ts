@@ -13,14 +13,14 @@ import {
 } from '../../../core/model/deploys/tables';
 import type { Input } from '../../../protocol';
 import { urlsOf } from '../../cluster/databaseLinks';
-import { readApp, type AppRecord } from '../../cluster/appRecord';
+import { ignoreMissingApp, readApp, type AppRecord } from '../../cluster/appRecord';
 import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import type { Stream } from '../../stream';
 import { fallBackTo } from '../../system/unexpected';
 import type { Agent } from '../agent';
 import { connectionOf, hasOnlyEmptyDatabases, usesOnlyOwnDatabases, type Connection } from './emptyDatabase';
 import { withLogins } from '../containers/oneOff';
-import { isSame, linesOfAccepted, toJudged } from './gaps';
+import { isSame, linesOfAccepted, toJudged, type Judged } from './gaps';
 import { entriesOf, findNewEntries, findOpenFiles, readSqlRecord, toLine, type Entry } from './sqlRecord';
 
 export interface Release {
@@ -41,7 +41,7 @@ export async function connectToOwn(app: AppRecord, data: ReleaseData): Promise<C
   return url === undefined ? undefined : connectionOf(url);
 }
 
-/** Nothing is open in a database that is outside the cluster or down. The release says so. */
+/** Nothing is offered for a database that is outside the cluster or down. */
 export async function findOpenSql(
   app: AppRecord,
   data: ReleaseData,
@@ -61,7 +61,9 @@ export async function readOpenSqlFiles(
   _agent: Agent,
   { app: name, id, files }: Input<'openSqlFiles'>,
 ): Promise<OpenSqlFiles> {
-  const app = await readApp(name);
+  // A first deploy asks before it creates its app.
+  const app = await readApp(name).catch(ignoreMissingApp);
+  if (app === undefined) return NONE;
   if (id === '') return await findOpenSql(app, await readRelease(app.releases[0]), files);
   // Another deploy has discarded the image, so its release is refused.
   if (app.prepared?.id !== id) return NONE;
@@ -100,6 +102,37 @@ export function describeOpen(tables: Tables, { added: all, unknown }: OpenSqlFil
   ].filter((text) => text !== false);
 }
 
+/** The files that are `open`, the `names` of those that the answer runs, and the lines that the record has `gained` afterwards. */
+function planRecord(judged: Judged, lines: readonly string[]) {
+  const { app, tables } = judged;
+  const { apply = [], dismiss = [] } = tables.answer ?? {};
+  const files = listSqlFiles(tables);
+  const before = findOpenFiles(lines, files, app.tableHashes);
+  const open = new Set([...before.added, ...before.unknown]);
+  const chosen = (names: readonly string[], state: Entry['state']): Entry[] =>
+    files.flatMap((each) => (open.has(each.file) && names.includes(each.file) ? { ...each, state } : []));
+  const ran = chosen(apply, 'ran');
+  const entries = [...findNewEntries(entriesOf(lines), files, app.tableHashes), ...chosen(dismiss, 'skipped'), ...ran];
+  return {
+    open,
+    names: ran.map(({ file }) => file),
+    gained: [...entries.map(toLine), ...linesOfAccepted(judged, lines)],
+  };
+}
+
+/** Records that these files, as they are now, never run and stop no release. */
+export async function dismissSqlFiles(
+  agent: Agent,
+  signal: AbortSignal,
+  connection: Connection,
+  judged: Judged,
+  dismiss: string[],
+): Promise<void> {
+  const { lines, checksum } = await readSqlRecord(connection);
+  const { gained } = planRecord({ ...judged, tables: { ...judged.tables, answer: { apply: [], dismiss } } }, lines);
+  await agent.applySchema(connection, [], signal, { record: { lines: [...lines, ...gained], replaces: checksum } });
+}
+
 /** Applies the chosen files, and names those that stay open. Resolves with the files about which nothing else needs to be said. */
 export async function applyLaterSql(
   agent: Agent,
@@ -110,7 +143,7 @@ export async function applyLaterSql(
   const files = listSqlFiles(tables);
   if (files.length === 0) return new Set();
   const warn = (text: string): void => stream.send({ event: 'warning', text });
-  const { apply = [], dismiss = [] } = tables.answer ?? {};
+  const { apply = [] } = tables.answer ?? {};
   // A database that is down must not keep new code from the app, unless that code waits for a file.
   const record = await readSqlRecord(connection).catch((error: unknown) => {
     if (apply.length > 0) throw error;
@@ -121,24 +154,13 @@ export async function applyLaterSql(
     return new Set();
   }
 
-  const before = findOpenFiles(record.lines, files, app.tableHashes);
-  const open = new Set([...before.added, ...before.unknown]);
-  const chosen = (names: readonly string[], state: Entry['state']): Entry[] =>
-    files.flatMap((each) => (open.has(each.file) && names.includes(each.file) ? { ...each, state } : []));
-  const ran = chosen(apply, 'ran');
-  const names = ran.map(({ file }) => file);
-  const entries = [
-    ...findNewEntries(entriesOf(record.lines), files, app.tableHashes),
-    ...chosen(dismiss, 'skipped'),
-    ...ran,
-  ];
-  const gained = [...entries.map(toLine), ...linesOfAccepted(toJudged(app, data, tables), record.lines)];
+  const { open, names, gained } = planRecord(toJudged(app, data, tables), record.lines);
   let lines = [...record.lines, ...gained];
   const options = { warn, record: { lines, replaces: record.checksum } };
   const texts = textsOf(tables, names);
   const write = () => agent.applySchema(connection, texts, stream.signal, options);
 
-  if (ran.length > 0) {
+  if (names.length > 0) {
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Applying SQL files' });
     const leftOut = await write();
     onApplied(names);

@@ -15,6 +15,8 @@ export interface Choices {
   readonly allowMissing?: boolean;
   /** How the caller sets `allowMissing`, as the end of a sentence. */
   readonly howToAllow?: string;
+  /** A cluster has made the dump, so its row level security is as it was there. */
+  readonly isBackup?: boolean;
   /** What is loaded, for the list of kept data. */
   readonly title?: string;
 }
@@ -54,7 +56,7 @@ export const load = (
 ALTER DATABASE ${database} RENAME TO ${id};
 ALTER DATABASE ${id} RESET ALL;
 ${loaded.searchPath === undefined ? '' : storePathScript(id, loaded.searchPath)}
-${storeReportScript(id, { title: choices.title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork], unbound: [...loaded.unbound] })}
+${storeReportScript(id, { title: choices.title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork], unbound: choices.isBackup === true ? [] : [...loaded.unbound] })}
 COMMIT;`,
       SLOW,
     );

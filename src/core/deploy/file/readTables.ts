@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { ClusterError, messageOf } from '../../model/errors';
 import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/deploys/tables';
+import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';
 import { isSqlName, withTablesFirst } from '../sql/migrations';
@@ -223,8 +224,10 @@ export async function readTables(
       settled,
     )),
   ];
+  const procfile = await peek(project, path.posix.join(app.folder ?? '', 'Procfile'));
+  const hasReleaseCommand = app.release !== undefined || parseProcfile(procfile ?? '').has('release');
   const hasOwnRole = haveOwnRole([...new Set([...seen.values(), ...used])]);
-  const tables = { sql, scripts, hashes, codeHashes, later, notes, hasOwnRole };
+  const tables = { sql, scripts, hashes, codeHashes, later, notes, hasOwnRole, hasReleaseCommand };
   if (base === undefined) return tables;
   const first = wholeText({ name: base, text: '' });
   return { ...tables, sql: [], later: [first, ...sql, ...later], hashes: { ...hashes, [base]: SKIPPED_HASH } };

@@ -1,6 +1,14 @@
 /** Divides the SQL files that a database lacks into the steps that one click may run, and the files that the user has to pick. */
 import { describeEntries, SQL_DOUBTS } from '../../model/deploys/sqlNotes';
-import { listSqlFiles, textsOf, type OpenSqlFiles, type SqlOffer, type Tables } from '../../model/deploys/tables';
+import {
+  listSqlFiles,
+  textsOf,
+  type OpenSqlFiles,
+  type SqlAnswer,
+  type SqlOffer,
+  type SqlOrder,
+  type Tables,
+} from '../../model/deploys/tables';
 import { findWaiting } from './leftOut';
 import { listEffects, listStatements, losesData } from './statements';
 import { stepNumberOf } from './stepNames';
@@ -50,8 +58,7 @@ function findHeld(tables: Tables, lacking: readonly string[], undecided: readonl
 }
 
 /** Only a user decides about the files that were open before, or that may have run. */
-function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
-  if (earlier === undefined) return { steps: undefined, held: undefined };
+function listSteps(tables: Tables, { added, unknown, earlier = [] }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
   const old = new Set(earlier);
   const lacking = added.filter((file) => !old.has(file));
   const doubts = findDoubts(tables, lacking);
@@ -85,3 +92,10 @@ export function offerSql(tables: Tables, found: OpenSqlFiles): SqlOffer {
       offerSql(tables, { ...found, added: found.added.filter((file) => !dismissed.includes(file)) }),
   };
 }
+
+/** For a push or an API caller. The gate refuses the release if steps stay open. */
+export const answerTo = ({ steps, held }: SqlOffer, order: SqlOrder | undefined): SqlAnswer => ({
+  apply: order === 'apply' && held === undefined ? steps : [],
+  dismiss: [],
+  held,
+});

@@ -1,5 +1,5 @@
 /** An app has one role, which owns its tables, and PostgreSQL exempts an owner from their policies unless they are forced. */
-import { textsOf, type SqlAnswer, type Tables } from '../../model/deploys/tables';
+import { textsOf, type Tables } from '../../model/deploys/tables';
 import { joinNames } from '../../model/format';
 import { describeSql, type SqlFile } from './sqlFile';
 import { codeOf, outlineOf } from './statements';
@@ -31,8 +31,8 @@ export function findUnbound(sql: readonly SqlFile[]): Map<string, string> {
   );
 }
 
-export const describeUnbound = (tables: readonly string[]): string =>
-  `The row level security of ${joinNames(tables)} has no effect, so the app sees all rows. The project's database roles are not created, and the app connects as the owner of its tables, which PostgreSQL exempts from their policies. Add "ALTER TABLE … FORCE ROW LEVEL SECURITY" for each table.`;
+export const describeUnbound = (tables: readonly string[], app = 'the app'): string =>
+  `The row level security of ${joinNames(tables)} has no effect, so ${app} sees all rows. The project's database roles are not created, and the app connects as the owner of its tables, which PostgreSQL exempts from their policies. Add "ALTER TABLE … FORCE ROW LEVEL SECURITY" for each table.`;
 
 /** The tables that a role of the project would protect once the files `running` have followed those that are `present`, and not before. */
 export function findNewlyUnbound(tables: Tables, present: readonly string[], running: readonly string[]): string[] {
@@ -44,16 +44,4 @@ export function findNewlyUnbound(tables: Tables, present: readonly string[], run
   const hadRole = haveOwnRole(before) || (tables.hasOwnRole === true && !bringsRole);
   const known = findUnbound(hadRole ? before : []);
   return hadRole || bringsRole ? [...findUnbound(all).keys()].filter((table) => !known.has(table)) : [];
-}
-
-/** The refusal of later files that are about to run. Undefined: they may. */
-export function findUnboundStep(tables: Tables, { apply }: SqlAnswer): string | undefined {
-  const unbound = findNewlyUnbound(
-    tables,
-    tables.sql.map(({ file }) => file),
-    apply,
-  );
-  return unbound.length === 0
-    ? undefined
-    : `Nothing was released because of ${joinNames(apply)}. ${describeUnbound(unbound)}`;
 }

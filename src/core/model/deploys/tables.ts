@@ -39,6 +39,8 @@ export interface Tables {
   readonly notes?: SqlNote[] | undefined;
   /** One of the app's SQL files, which need not run, has a database role of its own. */
   readonly hasOwnRole?: boolean | undefined;
+  /** deis.jsonc or the Procfile has one. The agent learns that only from the build. */
+  readonly hasReleaseCommand?: boolean | undefined;
   /** All SQL files of an app without a deis.jsonc, if nothing says which of them to run. The other fields are then empty. */
   readonly unwatched?: SqlFileHash[] | undefined;
   readonly answer?: SqlAnswer | undefined;
@@ -70,8 +72,8 @@ export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
   readonly files: string[];
   /** The files that the first button runs. */
   readonly added: string[];
-  /** The files that stop a push or a program. Undefined with an agent of protocol 9. */
-  readonly steps: string[] | undefined;
+  /** The files that an order applies. */
+  readonly steps: string[];
   /** The first of those that only a user can run. */
   readonly held: { readonly file: string; readonly reason: string } | undefined;
   /** Each reason follows "because". */
@@ -90,6 +92,10 @@ export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
 export interface SqlAnswer {
   readonly apply: string[];
   readonly dismiss: string[];
+  /** The open files that she has seen. They don't stop this release. */
+  readonly without?: string[] | undefined;
+  /** Why an order to apply the steps runs none. */
+  readonly held?: SqlOffer['held'];
 }
 
 /** What a push or a program wants done with new steps. */
@@ -143,7 +149,7 @@ export function textsOf(tables: Tables, files: readonly string[]): SqlText[] {
 }
 
 /** What an agent gets. A later file needs its text only if it is to run, so its size counts only then. */
-export function toRequest(tables: Tables | undefined, answer?: SqlAnswer): Tables | undefined {
+export function toRequest(tables: Tables | undefined, answer = tables?.answer): Tables | undefined {
   const applied = new Set(answer?.apply);
   const later = tables?.later?.map((each) => (applied.has(each.file) ? each : { ...each, text: '' }));
   return tables && { ...tables, later: later?.length === 0 ? undefined : later, answer };

@@ -5,6 +5,8 @@ import { beforeEach, describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
 import { sparePasswordOf } from '../../../../src/agent/apps/values/spareLogin';
 import { createSpareScript } from '../../../../src/agent/database/apps/spareRole';
+import { newAppRecord } from '../../../../src/agent/cluster/appRecord';
+import { rowSecurity } from '../../../../src/agent/gate/rowSecurity';
 import { dropKept, dropLeftovers, listKept } from '../../../../src/agent/restore/database/keptData';
 import { load, restoreKept } from '../../../../src/agent/restore/database/restore';
 import { atPaceOfStandbys } from '../../../../src/agent/restore/database/pace';
@@ -130,6 +132,30 @@ CREATE TABLE public.users (mail "Héroku, ext".citext); INSERT INTO public.users
       await restoreKept(app.name);
       assert.equal(await asApp("SELECT mail FROM users WHERE mail = 'ANN'"), 'Ann');
     });
+});
+
+describe("a dump's row level security", () => {
+  const SECURED = 'CREATE TABLE secrets (id int); ALTER TABLE secrets ENABLE ROW LEVEL SECURITY;';
+  const WITH_ROLE = `${SECURED} GRANT SELECT ON secrets TO reader;`;
+  async function refused(id: string): Promise<string[]> {
+    const restore = { database: 'tenants', id, isUndo: false };
+    const old = newAppRecord('tenants');
+    const found = await rowSecurity({} as Agent, { what: 'restore', old, app: old, restore }, DEADLINE);
+    return found.flatMap(({ facts = [] }) => facts.map(({ name }) => name));
+  }
+
+  it('needs consent only if it has bound a role, is new, and comes from outside', async () => {
+    const login = await addDatabase('app_tenants');
+    const judge = async (sql: string, isBackup = false) =>
+      await refused(await load(login, Readable.from(Buffer.from(sql)), DEADLINE, { isBackup }));
+    assert.deepEqual(await judge(WITH_ROLE), ['secrets']);
+    assert.deepEqual(await judge(SECURED), []);
+    assert.deepEqual(await judge(`${SECURED} GRANT SELECT ON secrets TO anon;`), []);
+    assert.deepEqual(await judge(WITH_ROLE, true), []);
+    await query(login, SECURED);
+    assert.deepEqual(await judge(WITH_ROLE), []);
+    await dropAllKept();
+  });
 });
 
 describe('the review', () => {

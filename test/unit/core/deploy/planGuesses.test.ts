@@ -283,26 +283,9 @@ describe('Nothing is loaded unasked from', () => {
 describe('Row level security', () => {
   const ENABLE = 'ALTER TABLE public.users ENABLE ROW LEVEL SECURITY;';
 
-  const roles = [
-    'CREATE ROLE app_user;',
-    'DO $$ BEGIN CREATE USER app_user; END $$;',
-    'GRANT SELECT\n  ON users TO "Reader";',
-    'CREATE POLICY own ON users FOR SELECT TO app_user USING (true);',
-  ];
-  for (const role of roles)
-    it(`is refused beside ${JSON.stringify(role)}`, async (t) => {
-      const { refusals } = await tablesOf(t, { 'init.sql': `${USERS}${role} ${ENABLE}` });
-      assert.match(refusals, /row level security of users has no effect.*FORCE ROW LEVEL SECURITY/);
-    });
-
-  it('is refused if another file has the role', async (t) => {
-    assert.notEqual((await tablesOf(t, { 'db/1.sql': 'CREATE ROLE a;', 'db/2.sql': USERS + ENABLE })).refusals, '');
-  });
-
-  it('is only a warning in a project that has no role of its own', async (t) => {
-    const sql = `-- GRANT it TO someone later\n${USERS}${ENABLE} GRANT SELECT ON users TO PUBLIC;`;
-    const { warnings, refusals } = await tablesOf(t, { 'init.sql': sql });
-    assert.match(warnings, /row level security of users has no effect/);
+  it('gets a warning, because the gate asks for consent where it has bound a role', async (t) => {
+    const { warnings, refusals } = await tablesOf(t, { 'init.sql': `${USERS}CREATE ROLE a; ${ENABLE}` });
+    assert.match(warnings, /row level security of users has no effect.*FORCE ROW LEVEL SECURITY/);
     assert.equal(refusals, '');
   });
 

@@ -4,11 +4,11 @@ import { isDeployFailure } from '../../core/model/deploys/deployFailure';
 import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { refuse } from '../../core/model/apps/appRules';
-import { ClusterError, invalidInput, isCancelled, lastLinesOf, messageOf } from '../../core/model/errors';
+import { ClusterError, invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
-import { foldFramesIn } from '../../core/parse/foldFrames';
+import { outputOfFailure } from '../../core/deploy/diagnosis/outputOfFailure';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
@@ -188,7 +188,7 @@ function describeFailure(error: unknown): Outcome {
   return {
     said: advice === undefined ? `It failed. ${next}` : 'It failed.',
     advice,
-    output: () => [...foldFramesIn(lastLinesOf(error)), reason].join('\n'),
+    output: () => [...outputOfFailure(error), reason].join('\n'),
   };
 }
 

@@ -47,6 +47,15 @@ describe('The prompt', () => {
     assert.deepEqual(prompt.match(/^#\d /gm), ['#5 ', '#5 ', '#5 ']);
   });
 
+  it('names the Dockerfile whose build has failed', async (t) => {
+    const files = { 'Dockerfile.deis': Dockerfile, ...fileWith({ dockerfile: 'Dockerfile.deis' }) };
+    const { cluster, computer, promptAfter } = await openEditor(t, files);
+    const failure = new AgentError('buildFailed', 'The build failed.', ['Dockerfile:2']);
+    cluster.before('prepareArchive', () => Promise.reject(failure));
+    const { prompt } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), answering('Deploy', ASK));
+    assert.match(prompt, /at line 2 of Dockerfile\.deis/);
+  });
+
   it("shows ordinary words and the app's name, unless a secret is that word", async (t) => {
     const { computer, promptAfter } = await openEditor(t, { Dockerfile, '.gitignore': '.env' });
     await computer.deploy('', answering('Deploy'));

@@ -101,7 +101,14 @@ export async function beginDeploy(
   const { source: given, origin, warning } = await settleOrigin(kept, tools.folders, wanted, context);
   const source = await fromContext(tools.folders, given);
   const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
-  const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
+  const facts = {
+    run,
+    readCluster: () => parts.snapshotOf(run.clusterId),
+    app,
+    source: given,
+    folders: tools.folders,
+    changes: wanted.changes,
+  };
   const { commit, replacesImage } = await readCommit(tools, given, kept ?? {}, run.signal);
   return {
     deploy: {

@@ -8,6 +8,7 @@ import { formatMb, joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/machines/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
+import { offerBackups } from '../backups/offerBackups';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
 import { withConsent } from '../calls/consent';
@@ -57,6 +58,7 @@ export const addDatabase = appCommand(
         ? `${app} ${when} has ${wanted[0] === plan ? 'a' : 'that'} database. Its connection URL is in ${variables}.`
         : `${app} ${when} has these databases. Their connection URLs are in ${variables}.`,
     );
+    void offerBackups(services, cluster);
     return undefined;
   },
 );

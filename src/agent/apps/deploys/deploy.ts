@@ -1,5 +1,6 @@
 /** A push builds and releases one app under one lock. */
 import type { ArchiveInput } from '../../../protocol';
+import { warnOfMissingBackups } from '../../backups/missingBackups';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { AgentError } from '../../errors';
@@ -114,5 +115,6 @@ export async function deployPush(
   if (app === undefined) return released;
   announceJobs(stream, app);
   announcePauses(agent, stream, [app]);
+  await warnOfMissingBackups(agent, stream, app);
   return released;
 }

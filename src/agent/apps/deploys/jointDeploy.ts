@@ -1,6 +1,7 @@
 /** The apps of a folder are built one by one, and released only when all builds have passed. Their new values wait for that too. */
 import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
+import { warnOfMissingBackups } from '../../backups/missingBackups';
 import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readRelease, storeRelease, type Build } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';
@@ -131,6 +132,7 @@ export async function releasePrepared(
           },
         );
         announceJobs(stream, app);
+        await warnOfMissingBackups(agent, stream, app);
         released.push(app);
       }
       announcePauses(agent, stream, released);

@@ -10,6 +10,7 @@ import { HomePageHolds } from '../../../src/agent/health/homePage';
 import { HOLD_PATH } from '../../../src/agent/router/holdRules';
 import { IdleTimeoutError, transport } from '../../../src/agent/system/http';
 import { sleep } from '../../../src/agent/system/timing';
+import { NO_CONSENT } from '../../../src/core/model/gate';
 import { logTime } from '../../../src/core/parse/appLog';
 import type { AgentEvent } from '../../../src/protocol';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
@@ -173,6 +174,7 @@ describe('A change goes on', () => {
       cluster.nodes[2].report = { agentVersion: 10 };
       return cluster.pass(5);
     },
+    'if it is forced': ({ stream }) => Object.assign(stream, { consent: { ...NO_CONSENT, isForced: true } }),
     'if no web process runs': ({ scaleTo }) => scaleTo({ web: 0 }),
   };
   for (const [name, prepare] of Object.entries(exceptions))

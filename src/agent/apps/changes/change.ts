@@ -191,7 +191,7 @@ async function carryOut(
 ): Promise<AppRecord> {
   const { app: name, what } = request;
   const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
-  const isJudged = what === 'deploy' || what === 'config';
+  const isJudged = (what === 'deploy' || what === 'config') && stream.consent?.isForced !== true;
   const app = withCurrentCheck(agent, old, { ...wanted.app, releases }, isJudged);
   const { tables } = wanted;
   const isRelease = app.releases[0]?.id === id;

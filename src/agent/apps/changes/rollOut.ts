@@ -219,7 +219,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const hold = slow && (await homePage?.judge(slow));
     if (hold?.status !== undefined)
       throw await unhealthy(
-        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS.`,
+        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. To release it anyway, turn its health check off, or use -o force in a push and --force in a terminal.`,
         slow,
       );
     if (hold !== undefined) starting = new Durations();

@@ -42,7 +42,13 @@ export async function testHomePage(cluster: AppsCluster, t: TestContext): Promis
     assert.deepEqual(await answersTo(push), ['200 one']);
   });
 
-  await t.test('so is a variable, although the health path passes', async () => {
+  await t.test('-o force releases it, and the next push fixes the site', async () => {
+    assert.match(await git('push', '-oforce', 'deis', 'main'), /Released v\d+ of home, but it answers with error 500/);
+    await commitFiles(filesOf('one'));
+    assert.match(await git('push', 'deis', 'main'), /Released v\d+ of home\.[^]*exit 0$/);
+  });
+
+  await t.test('a variable that breaks it is refused, although the health path passes', async () => {
     await apps.setSettings(id, app, { healthCheck: '/up' }, context);
     const set = () =>
       assert.rejects(apps.setConfig(id, app, { BROKEN: 'yes' }, context), /status 500 after 20 s.*cart is undefined/);

@@ -309,7 +309,10 @@ describe('What differs from the file', () => {
   it("is named by the app's row", async (t) => {
     const { computer } = await differing(t);
     const apps = await computer.core.apps.list(CLUSTER, CONTEXT.signal);
-    const operator = { apps: { appsOf: () => ({ apps }) }, deploys: { building: () => [] } };
+    const operator = {
+      apps: { appsOf: () => ({ apps }), currentDetailsOf: () => undefined },
+      deploys: { building: () => [] },
+    };
     const [row] =
       appsRow({ ...computer.core.snapshot(), database: undefined } as never, operator as never)?.children() ?? [];
     assert.match(row?.facts.description ?? '', NAMED);

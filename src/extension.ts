@@ -10,6 +10,7 @@ import { showError, showInfo } from './ui/dialogs';
 import { FOLDER_SCHEME, FolderFileSystem } from './ui/folders/fileSystem';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { followSpeedSetting } from './ui/practice/speedSetting';
+import { watchWhileQuorumIsOpen } from './ui/quorum/watchWhileOpen';
 import { migrateSettings } from './ui/settings';
 import { registerTools } from './ui/tools/register';
 import { registerContextKeys } from './ui/window/contextKeys';
@@ -50,6 +51,7 @@ function start(context: vscode.ExtensionContext): Api {
     followLesson(services, () => trackGuideInFront(context, hasRunCommand)),
     registerContextKeys(services),
     followSpeedSetting(services),
+    watchWhileQuorumIsOpen(services),
     operator.onDidChange(() => showNotices(services)),
     statusBar,
   );

@@ -83,12 +83,16 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     deps,
     clusterStore,
     operations,
-    runner: new OperationRunner(deps, clusterStore, operations),
+    runner: new OperationRunner(
+      { ...deps, notePower: (...args) => areas.quorum.notePower(...args) },
+      clusterStore,
+      operations,
+    ),
     platformOf: (clusterId) => deps.platformOf(clusterStore.get(clusterId)?.spec ?? {}),
     changed,
     snapshotOf: (clusterId) => snapshots().find(({ id }) => id === clusterId) ?? refuseUnknown(clusterId),
   };
-  const areas = createAreas(parts, faults, unknown);
+  const areas: Areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
   const keeper = new ReservedIpKeeper(parts);
   const rosters = followRosters(parts);
@@ -103,6 +107,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     areas.drills,
     areas.history,
     areas.production,
+    areas.quorum,
   ];
 
   return {
@@ -124,7 +129,6 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
         keeper,
         areas.databases,
         areas.redis,
-        areas.quorum,
         areas.lessons,
         operations,
         clusterStore,

@@ -18,6 +18,7 @@ import { RosterSync } from './rosterSync';
 import { withLease } from './withLease';
 
 export interface RunnerDeps {
+  notePower?(clusterId: string, nodeName: string, isOff: boolean): Promise<void>;
   openProvider(name: ProviderName): Promise<Provider>;
   platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
   /** Read again for each operation. */
@@ -155,6 +156,7 @@ export class OperationRunner {
       signal,
       destroyed: this.operations.untilDestroyed(clusterId),
       settings: this.deps.settings(),
+      notePower: async (nodeName, isOff) => await this.deps.notePower?.(clusterId, nodeName, isOff),
       report: () => undefined,
     };
   }

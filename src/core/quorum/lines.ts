@@ -54,8 +54,9 @@ export function describeChange(change: Change, { at, isExact }: Moment, scene: S
       const { lostAt = Infinity, isLossExact = true } = scene.nodes[change.from] ?? {};
       const tookMs = at - lostAt;
       const after = tookMs >= 0 && tookMs <= MAX_MOVE_MS;
-      const about = isExact && isLossExact ? '' : 'about ';
-      return `${change.name} moved to ${change.to}${after ? ` after ${about}${formatDuration(tookMs)}` : ''}`;
+      // A start that was only noticed may have been much earlier.
+      const how = !isLossExact ? 'after about' : isExact ? 'after' : 'within';
+      return `${change.name} moved to ${change.to}${after ? ` ${how} ${formatDuration(tookMs)}` : ''}`;
     }
   }
 }

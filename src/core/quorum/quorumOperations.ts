@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Disposable } from '../ports/host';
+import { WatchedLoop } from '../watch/watchedLoop';
 import { Recorder } from './recorder';
 import { QuorumFiles } from './quorumFiles';
 
@@ -7,24 +7,40 @@ import { QuorumFiles } from './quorumFiles';
 export type QuorumOperations = ReturnType<typeof createQuorumOperations>;
 
 export function createQuorumOperations(parts: OperatorParts) {
-  const files = new QuorumFiles(parts.deps.storageFolder);
+  const { observer, storageFolder } = parts.deps;
+  const files = new QuorumFiles(storageFolder);
   const recorders = new Map<string, Recorder>();
+  const recordOnly = (ids: readonly string[]): void => {
+    for (const [id, recorder] of recorders) {
+      if (ids.includes(id)) continue;
+      recorder.dispose();
+      recorders.delete(id);
+    }
+    for (const id of ids) if (!recorders.has(id)) recorders.set(id, new Recorder(parts, files, id));
+  };
+  const recordAll = (): void => recordOnly(observer.snapshots().map(({ id }) => id));
+  const recording = new WatchedLoop((signal) => {
+    const subscription = observer.onDidChange(recordAll);
+    signal.addEventListener('abort', () => {
+      subscription.dispose();
+      recordOnly([]);
+    });
+    recordAll();
+    return Promise.resolve();
+  });
   parts.clusterStore.onRemove((id) => files.remove(id));
   return {
-    /** Writes the timeline of a cluster until the handle is disposed. It needs `watch` of the operator. */
-    record(clusterId: string): Disposable {
-      recorders.get(clusterId)?.dispose();
-      const recorder = new Recorder(parts, files, clusterId);
-      recorders.set(clusterId, recorder);
-      return {
-        dispose() {
-          recorder.dispose();
-          if (recorders.get(clusterId) === recorder) recorders.delete(clusterId);
-        },
-      };
-    },
+    /** Writes the timelines of all clusters until the handle is disposed. The operator's `watch` calls it. */
+    watch: () => recording.watch(),
     /** The timeline so far. Undefined until the first state of the cluster is known. `onDidChange` fires when it changes. */
     read: (clusterId: string) => recorders.get(clusterId)?.record,
-    dispose: () => recorders.forEach((recorder) => recorder.dispose()),
+    /** Continues a timeline that has begun, also while nothing is watched, and after a cancel. */
+    async notePower(clusterId: string, nodeName: string, isOff: boolean): Promise<void> {
+      if (!recording.isRunning && !(await files.clusterIds()).includes(clusterId)) return;
+      const handle = recording.watch();
+      await recorders.get(clusterId)?.notePower(nodeName, isOff);
+      handle.dispose();
+    },
+    dispose: () => recording.dispose(),
   };
 }

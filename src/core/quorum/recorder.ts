@@ -15,6 +15,8 @@ import type { QuorumRecord, QuorumFiles } from './quorumFiles';
 const TICK_MS = 5_000;
 /** After a longer tick the computer was asleep. */
 const MAX_TICK_MS = 60_000;
+/** How often the cluster is checked for a node's power before an operation goes on without its line. */
+const MAX_REFRESHES = 3;
 const PAUSED: Watched = { since: Infinity, quorumSince: Infinity };
 
 /** Writes the timeline of one cluster until it is disposed. */
@@ -23,6 +25,7 @@ export class Recorder implements Disposable {
   readonly #subscription: Disposable;
   /** Changes during a comparison are compared after it. */
   readonly #comparisons = new SharedReads();
+  readonly #startedAt = realTime.now();
   #record: QuorumRecord | undefined;
   #isLoaded = false;
   #watched = PAUSED;
@@ -32,13 +35,26 @@ export class Recorder implements Disposable {
     private readonly files: QuorumFiles,
     private readonly clusterId: string,
   ) {
-    this.#subscription = parts.deps.observer.onDidChange(() => this.#follow());
-    this.#follow();
+    this.#subscription = parts.deps.observer.onDidChange(() => void this.#follow());
+    void this.#follow();
     void this.#noticeSleep();
   }
 
   get record(): QuorumRecord | undefined {
     return this.#record;
+  }
+
+  /** Resolves when the timeline knows that the node is off, or on. Polls alone would miss a state that lasts only seconds. */
+  async notePower(nodeName: string, isOff: boolean): Promise<void> {
+    const isKnown = (): boolean => {
+      const node = this.#record?.scene.nodes[nodeName];
+      return node === undefined ? this.#record !== undefined : (node.condition === 'off') === isOff;
+    };
+    if (!isKnown()) await this.#follow();
+    for (let refreshes = 0; refreshes < MAX_REFRESHES && !isKnown(); refreshes++) {
+      await this.parts.deps.observer.refresh(this.clusterId);
+      await this.#follow();
+    }
   }
 
   dispose(): void {
@@ -50,17 +66,20 @@ export class Recorder implements Disposable {
     while (!this.#end.signal.aborted) {
       const before = realTime.now();
       await realTime.sleep(TICK_MS, this.#end.signal);
+      // Answers that change nothing are not announced, but they end a pause.
+      if (this.#watched === PAUSED) void this.#follow();
       if (realTime.now() - before <= MAX_TICK_MS) continue;
       this.#watched = PAUSED;
       await this.parts.deps.observer.refresh(this.clusterId);
       this.#watched = PAUSED; // A comparison may have ended the pause with the state from before the sleep.
-      this.#follow();
+      void this.#follow();
     }
   }
 
-  #follow(): void {
+  /** Never rejects. */
+  #follow(): Promise<void> {
     this.#comparisons.expire();
-    this.#comparisons
+    return this.#comparisons
       .run('', () => this.#compare())
       .catch((error: unknown) => {
         if (!this.#end.signal.aborted)
@@ -71,6 +90,7 @@ export class Recorder implements Disposable {
   /** Compares the cluster with the last lines. */
   async #compare(): Promise<void> {
     const { parts, files, clusterId } = this;
+    this.#end.signal.throwIfAborted();
     if (!this.#isLoaded) {
       await files.keepOnly(await parts.clusterStore.folder.ids());
       this.#record = await files.read(clusterId);
@@ -83,6 +103,9 @@ export class Recorder implements Disposable {
     const watched = this.#watched;
     const after = toScene(cluster, before?.scene);
     if (after === undefined || cluster.state === 'unknown') return;
+    // Another window may have written lines that are newer than what this one has last seen.
+    const isOld = cluster.nodes.some(({ state, seenAt = Infinity }) => state === 'ready' && seenAt < this.#startedAt);
+    if (isOld && before !== undefined) return;
     if (watched !== PAUSED && JSON.stringify(after) === JSON.stringify(before?.scene)) return;
     const run = await parts.runner.open(clusterId, this.#end.signal);
     const comparedAt = await readExactTime(run.provider.clock, run.signal);

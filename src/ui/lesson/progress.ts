@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { Services } from '../calls/services';
+import { isQuorumOpen } from '../quorum/watchWhileOpen';
 
 const STORED = 'deis.lesson.reached';
 /** The id of the cluster that has lost quorum. */
@@ -30,7 +31,7 @@ export function followLesson(
     const storedBroken = globalState.get<string>(BROKEN);
     if (!isResumed && storedBroken !== undefined) lessons.resumeBroken(storedBroken);
     isResumed = true;
-    if (operator.snapshots().length > 0 && isQuorumShown()) lessons.reach('look');
+    if (operator.snapshots().length > 0 && isQuorumOpen()) lessons.reach('look');
     const broken = lessons.broken();
     if (broken !== undefined && broken !== storedBroken) void globalState.update(BROKEN, broken);
     const reached = lessons.reached();
@@ -66,12 +67,6 @@ export function trackGuideInFront(
   if (isInFront !== wasInFront) void workspaceState.update(IN_FRONT, isInFront);
   return isInFront;
 }
-
-/** VS Code puts a prefix before the type of the view. */
-const isQuorumShown = (): boolean =>
-  vscode.window.tabGroups.all.some(({ tabs }) =>
-    tabs.some(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('deis.quorum')),
-  );
 
 /** For the next lesson. VS Code keeps its own ticks until the user resets them. */
 export async function forgetProgress({ context: { globalState } }: Services): Promise<void> {

@@ -15,10 +15,7 @@ class QuorumPanel extends ClusterPanel {
 
   constructor(services: Services, panel: vscode.WebviewPanel, clusterId: string) {
     super(services, panel, clusterId);
-    const { context, operator } = services;
-    // Also while the panel is hidden, so that its timeline has no gaps.
-    const recording = operator.loaded?.quorum.record(clusterId);
-    this.owned.push(operator.watch(), ...(recording === undefined ? [] : [recording]));
+    const { context } = services;
     // VS Code loads this HTML again each time the tab is shown. With old lines, all later ones would be said again.
     const data = { ...this.#describe(), lines: undefined };
     panel.webview.html = pageOf(panel.webview, context, { name: 'quorum', title: 'Quorum', data });

@@ -69,7 +69,6 @@ export async function observeTree(cluster: OpenCluster): Promise<Observer> {
   let placesBefore: string[] = [];
   // These end with the operator.
   operator.watch();
-  operator.quorum.record(id);
   operator.onDidChange(() => shown.push(now()));
   await cluster.look();
 

@@ -28,7 +28,7 @@ export function observeWindow({ operator, id }: OpenCluster): Observer {
   let dashboard = new DashboardSamples(locate);
   let watching: Disposable | undefined;
   let lastLine = 0;
-  operator.quorum.record(id);
+  operator.quorum.watch();
 
   async function assertShowsDeaths({ lost, others }: Outage): Promise<void> {
     const rows = readRowTexts(now(), operator);

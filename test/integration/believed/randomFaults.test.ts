@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../../src/core/operator';
+import type { Disposable } from '../../../src/core/ports/host';
 import { findApp } from '../../../src/ui/calls/findApp';
 import { LazyOperator } from '../../../src/ui/lazyOperator';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
@@ -48,7 +49,7 @@ class Game {
   readonly #lostRouters = new Set<string>();
   readonly #falseRows = new Set<string>();
   #operator: Operator;
-  #isPictureShown = false;
+  #watching: Disposable | undefined;
 
   constructor(
     private readonly ready: ReadyCluster,
@@ -78,14 +79,13 @@ class Game {
     );
     await operator.apps.scale(id, APP, { cmd: PROCESSES }, context());
     this.#watch();
-    this.showPicture();
     await this.compare();
   }
 
   /** Some rows are false at any moment, whatever the cluster does. */
   #watch(): void {
     const operator = this.#operator;
-    operator.watch();
+    this.#watching = operator.watch();
     operator.onDidChange(() => {
       const [cluster] = operator.snapshots();
       if (cluster === undefined) return; // The window has closed.
@@ -96,11 +96,6 @@ class Game {
           this.#falseRows.add(`${path}: ${text} (${cluster.summary})`);
       }
     });
-  }
-
-  showPicture(): void {
-    if (!this.#isPictureShown) this.#operator.quorum.record(this.ready.id);
-    this.#isPictureShown = true;
   }
 
   #pick<T>(choices: readonly T[]): T {
@@ -149,7 +144,6 @@ class Game {
       ...times(!isSplit && off.length <= 1 ? 1 : 0, replace),
       ...times(!isSplit && majority.length === 0 && on.length === 2 ? 2 : 0, recover),
     ])();
-    if (this.random() < 0.3) this.showPicture();
     if (this.random() < 0.7) await this.compare();
   }
 
@@ -168,16 +162,14 @@ class Game {
     this.events.push({ kind, node, from, to, before, after });
   }
 
-  /** VS Code restores a tab in the background only when the user shows it. */
-  async #reload(): Promise<void> {
+  async #reload(isShown = true): Promise<void> {
     this.moves.push('reload');
     const old = this.#operator;
     const next = await this.ready.computer.open(SETTING);
     await next.refresh(this.ready.id); // The practice cloud ends when no window uses it.
     this.#operator = next;
     this.ready.computer.close(old);
-    this.#isPictureShown = false;
-    this.#watch();
+    if (isShown) this.#watch();
   }
 
   async compare(): Promise<void> {
@@ -186,7 +178,7 @@ class Game {
       await this.#operator.refresh(this.ready.id);
       await this.#compareTree(truth);
       await this.#compareDashboard(truth);
-      if (this.#isPictureShown) this.#comparePicture(truth);
+      this.#comparePicture(truth);
     });
     assert.deepEqual([...this.#falseRows], []);
     assertOnlyTrueLines(this.lines, this.events);
@@ -250,6 +242,24 @@ class Game {
     }
   }
 
+  /** Two nodes go off, the editor is reloaded, and they are powered on again, all while no view is in front. */
+  async powerUnseen(): Promise<void> {
+    const { id } = this.ready;
+    const names = this.#cluster.nodes.slice(0, 2).map(({ name }) => name);
+    const power = async (kind: 'on' | 'off'): Promise<void> => {
+      this.#watching?.dispose();
+      for (const name of names)
+        await this.#cause(kind, name, () => this.#operator.nodes.power(id, name, `power_${kind}`, context()));
+    };
+    await power('off');
+    await this.#reload(false);
+    await power('on');
+    this.#watch();
+    await this.compare();
+    const told = this.lines.filter(({ text, isExact }) => isExact && / (off|on)$/.test(text)).map(({ text }) => text);
+    assert.deepEqual(told.reverse(), [...names.map((name) => `${name} off`), ...names.map((name) => `${name} on`)]);
+  }
+
   /** Three nodes go off, and the commands that only read must still work. */
   async readWithoutQuorum(): Promise<void> {
     const { id } = this.ready;
@@ -268,7 +278,7 @@ class Game {
     };
     assert.equal((await findApp(services as never, { by: 'user' }, 'open'))?.app, APP);
     (await operator.apps.addresses.connectToRouter(id, signal)).destroy();
-    assert.match(await operator.apps.readLogs(id, APP, 20, signal), new RegExp(`${home} .*${APP}_v`));
+    assert.match(await operator.apps.readLogs(id, APP, 500, signal), new RegExp(`${home} .*${APP}_v`));
     assert.match(await operator.units.readFile(id, 'deis-publisher.service', signal), /^ExecStart=/m);
   }
 }
@@ -293,11 +303,13 @@ describe('The window on a practice cluster', SUITE_LIMIT, () => {
   it('Without quorum, an app is shown as last known, and can be opened, and its log and the unit files can be read', (t) =>
     play(t, 0, (game) => game.readWithoutQuorum()));
 
+  it('The timeline has each power-off and power-on that the extension has caused, also across a reload', (t) =>
+    play(t, 0, (game) => game.powerUnseen()));
+
   for (const seed of DEIS_TEST_SEEDS.split(',').map(Number))
     it(`The tree, the dashboard and the timeline agree with the simulator after the random faults of seed ${seed}`, (t) =>
       play(t, seed, async (game) => {
         for (let move = 0; move < Number(DEIS_TEST_MOVES); move++) await game.move();
-        game.showPicture();
         await game.compare();
       }));
 });

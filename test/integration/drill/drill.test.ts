@@ -97,8 +97,10 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     // Both may be on the same node.
     const nodes = [...new Set([nodeOf('deis-controller.service'), nodeOf('deis-database.service')])];
 
+    const watching = ready.operator.watch();
     const report = await ready.operator.drills.run(ready.id, { nodes }, context());
     await ready.operator.speeds.change('practice', SETTING.practiceSpeed);
+    const moved = await waitForLines(/^controller moved/).finally(() => watching.dispose());
 
     assert.equal(report.app, 'shop');
     assert.deepEqual([report.notBack, await dropletStates()], [[], Array(5).fill('active')]);
@@ -116,6 +118,9 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     const journal = await readJournal(controller.to, controller.unit);
     const secondsUntil = (line: RegExp): number => (timeOf(journal, line) - offAt) / 1000;
     assertClose(controller.afterSeconds, secondsUntil(/Started deis-controller/), 1);
+    const [, minutes = 0, seconds = 0] =
+      / after (?:(\d+) min ?)?(?:(\d+) s)?$/.exec(moved.join()) ?? assert.fail(moved.join());
+    assertClose(controller.afterSeconds, Number(minutes) * 60 + Number(seconds), 1);
     const part = report.parts.find((each) => each.part === 'controller');
     assertClose(
       part?.recoveredAfterSeconds ?? Infinity,
@@ -123,6 +128,20 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
       part?.precisionSeconds ?? 0,
     );
   });
+
+  /** The texts of the timeline's lines that match, as soon as there is one. */
+  function waitForLines(words: RegExp): Promise<string[]> {
+    return new Promise((resolve) => {
+      const check = (): void => {
+        const lines = ready.operator.quorum.read(ready.id)?.lines.filter(({ text }) => words.test(text)) ?? [];
+        if (lines.length === 0) return;
+        subscription.dispose();
+        resolve(lines.map(({ text }) => text));
+      };
+      const subscription = ready.operator.onDidChange(check);
+      check();
+    });
+  }
 
   async function readJournal(nodeName: string, unit: string): Promise<string> {
     const node = await ready.operator.nodes.connect(ready.id, nodeName);

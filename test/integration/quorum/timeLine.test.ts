@@ -17,7 +17,6 @@ const SETTING = { practiceSpeed: 60 } as const;
 
 describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   let ready: ReadyCluster;
-  let recording: Disposable;
   let watching: Disposable;
   const lines = (): readonly Line[] => ready.operator.quorum.read(ready.id)?.lines ?? [];
   const snapshot = (): ClusterSnapshot => {
@@ -34,11 +33,9 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   before(async () => {
     ready = await openReadyCluster(undefined, SETTING);
     watching = ready.operator.watch();
-    recording = ready.operator.quorum.record(ready.id);
     await until(() => ready.operator.quorum.read(ready.id) !== undefined);
   });
   after(async () => {
-    recording.dispose();
     watching.dispose();
     await ready.computer.dispose();
   });
@@ -130,10 +127,10 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   it('The timeline goes on after a reload of the window, with what changed meanwhile', async () => {
     const before = lines();
     const [off = ''] = before.flatMap(({ text }) => /^(\S+) off$/.exec(text)?.[1] ?? []);
-    recording.dispose();
+    watching.dispose();
     await ready.operator.nodes.power(ready.id, off, 'power_on', context());
 
-    recording = ready.operator.quorum.record(ready.id);
+    watching = ready.operator.watch();
 
     const back = await lineThat(new RegExp(`^${off} on$`));
     assertSame(back, await readActionEnd(off));

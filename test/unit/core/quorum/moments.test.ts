@@ -62,7 +62,7 @@ describe('The time of a line in the timeline', () => {
 
     const { lines } = await describeChanges(run, { before, after: scene, changes: [move], watched: WATCHED });
 
-    assert.equal(lines[0]?.text, 'database moved to deis-3 after about 30 s');
+    assert.equal(lines[0]?.text, 'database moved to deis-3 within 30 s');
   });
 
   it('After a pause, a lost quorum is not dated by the losses from before it', async () => {

@@ -1,8 +1,8 @@
 /** What a change would erase on the disks of an app's processes, in any format. */
 import { dirname } from 'node:path/posix';
 import { OTHER_FILES, unchecked } from '../../core/model/apps/checks';
+import type { DataAtRisk } from '../../core/model/cluster/diskLoss';
 import { isInFolder } from '../../core/model/data/folders';
-import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import type { AppRecord } from '../cluster/appRecord';
 import { SECOND } from '../system/timing';
@@ -23,15 +23,9 @@ const WAIT_MS = 10 * SECOND;
 /** Earlier agents find only the known formats. */
 const ALL_FORMATS_VERSION = 11;
 
-/** `kind` and `subject` are what `dismissWarning` takes. */
-export interface DataAtRisk extends Pick<Finding, 'kind' | 'subject'> {
-  /** For a folder with files of other formats: the path of one of them. */
-  readonly example?: string;
-}
-
 /** Nothing in it is dismissed. */
 export interface FileScan {
-  /** Sorted by subject. */
+  /** Sorted by kind and subject. */
   readonly data: readonly DataAtRisk[];
   /** The nodes that answer, but have failed to check. Trying again can help. */
   readonly failed: readonly string[];
@@ -79,6 +73,17 @@ function listOtherData(
     .map(([subject, { file }]) => ({ kind: OTHER_FILES, subject, example: asText(file) }));
 }
 
+/** An app may keep each record in a JSON file of its own. So several such files are named and dismissed by their folder. */
+function nameKnown(app: AppRecord, found: DataAtRisk, known: readonly DataAtRisk[], workDir: string): DataAtRisk[] {
+  const { folder, base } = placeOf(found.subject, workDir);
+  if (found.kind !== 'json' || folder === base) return [found];
+  const whole = { kind: OTHER_FILES, subject: folder, example: found.subject };
+  if (hasDismissed(app, whole)) return [];
+  return [
+    known.filter(({ kind, subject }) => kind === 'json' && isInFolder(folder, subject)).length > 1 ? whole : found,
+  ];
+}
+
 /** Asks the nodes now, and renews the app's warnings. `types` are those whose processes end, by default all. */
 export async function scanFiles(agent: Agent, app: AppRecord, types?: readonly string[]): Promise<FileScan> {
   const { peers, view } = agent;
@@ -87,7 +92,10 @@ export async function scanFiles(agent: Agent, app: AppRecord, types?: readonly s
   const isOpen = (each: DataAtRisk): boolean => !hasDismissed(current, each);
 
   const known = listKnownData(app, replies, types).map(({ kind, subject }) => ({ kind, subject }));
-  const data = [...known.filter(isOpen), ...listOtherData(current, replies, types, known)];
+  const others = listOtherData(current, replies, types, known);
+  const workDir = replies.flatMap(({ data = [] }) => data).find((each) => 'files' in each)?.workDir ?? '';
+  const named = known.filter(isOpen).flatMap((each) => nameKnown(current, each, known, workDir));
+  const data = [...new Map([...others, ...named].map((each) => [each.subject, each])).values()];
 
   const isAlive = ({ address }: NodeReply): boolean =>
     peers.answers(address) && view.known.members.some((each) => each.address === address && each.state !== 'down');
@@ -102,7 +110,7 @@ export async function scanFiles(agent: Agent, app: AppRecord, types?: readonly s
       .map(({ hostname }) => unchecked(`${hostname} has an old agent, which finds only some formats`)),
   ];
   return {
-    data: data.sort((a, b) => (a.subject < b.subject ? -1 : 1)),
+    data: data.sort((a, b) => (`${a.kind} ${a.subject}` < `${b.kind} ${b.subject}` ? -1 : 1)),
     failed: missing.filter(isAlive).map(({ hostname }) => hostname),
     gaps: bySubject(gaps)
       .filter(isOpen)

@@ -13,6 +13,8 @@ const MAX_DISMISSED = 50;
 /** Every node reads the record every few seconds. Warnings that are dismissed don't take these places. */
 const MAX_OF_KIND = 5;
 
+export const roomForDismissals = (app: AppRecord): number => MAX_DISMISSED - checksOf(app).dismissed.length;
+
 export const limitOfKind = ({ dismissed }: ChecksRecord, kind: string): number =>
   MAX_OF_KIND + dismissed.filter((each) => each.kind === kind && each.subject !== undefined).length;
 

@@ -1,16 +1,26 @@
 /** The words for the data that a change or a node's end would erase on the disks of an app's processes. */
-import { isAboutData, type AppWarning } from '../apps/checks';
+import { isAboutData, OTHER_FILES, type AppWarning } from '../apps/checks';
 import { invalidInput } from '../errors';
 import { joinNames } from '../format';
 import type { ClusterSnapshot } from './snapshot';
 
-function nameData({ kind, subject }: AppWarning): string {
+/** `kind` and `subject` are those of a warning or a dismissal. */
+export interface DataAtRisk extends Pick<AppWarning, 'kind' | 'subject'> {
+  /** For a folder with files of other formats: the path of one of them. */
+  readonly example?: string;
+}
+
+/** As many as an app can dismiss, so that a dismissal covers only what was named. */
+const MAX_NAMED = 50;
+
+function nameData({ kind, subject, example }: DataAtRisk): string {
+  if (kind === OTHER_FILES) return `the files in ${subject} (such as ${example ?? subject})`;
   if (kind === 'sqlite') return `the SQLite database ${subject}`;
   return `the ${kind === 'json' ? 'data' : 'uploads'} in ${subject}`;
 }
 
-export const describeErased = (app: string, data: readonly AppWarning[]): string =>
-  `This change erases what the processes of ${app} have written to their own disks: ${joinNames(data.map(nameData), Infinity)}.`;
+export const describeErased = (app: string, data: readonly DataAtRisk[]): string =>
+  `This change erases what the processes of ${app} have written to their own disks: ${joinNames(data.map(nameData), MAX_NAMED)}.`;
 
 const HOW_TO_KEEP = "To keep that data, click the warning under the app's row in VS Code, and copy it.";
 const ORDER_OF_PROGRAM = 'pass "eraseData": true';

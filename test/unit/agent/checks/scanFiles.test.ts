@@ -62,8 +62,8 @@ describe('The scan of files before a change', () => {
     assert.deepEqual(await names([uploads, written('/app/a.csv', '/app/jobs/7/a', '/app/media/a.mp3', '/root/a')]), [
       'files /app',
       'files /app/jobs',
-      'uploads /app/media',
       'files /root',
+      'uploads /app/media',
     ]);
     for (const { kind, subject } of (await scan()).data) await dismiss(kind, subject);
     const later = ['/app/b.csv', '/app/jobs/done/a', '/app/media/b/c.zip', '/app/orders/a', '/root/.node-red/a'];
@@ -83,11 +83,22 @@ describe('The scan of files before a change', () => {
     ];
     await dismiss('uploads', '/app/out/v1/maps');
     await dismiss('json', '/app/db.json');
-    assert.deepEqual(await names(found), ['uploads /app/charts', 'files /app/uploads', 'files /app/x']);
+    assert.deepEqual(await names(found), ['files /app/uploads', 'files /app/x', 'uploads /app/charts']);
     await dismiss('uploads');
     assert.deepEqual(await names(found), ['files /app/x']);
     await dismiss('json');
     assert.deepEqual(await names(found), []);
+  });
+
+  it('A folder of JSON files is dismissed once, but a database that appears there is named', async (test) => {
+    const { names, dismiss } = await withShop(test);
+    const at = (path: string, kind: 'json' | 'sqlite' = 'json') => ({ kind, path, holdsCode: false });
+    const files = [at('/app/db.json'), at('/app/orders/1.json'), at('/app/orders/2.json'), at('/app/users/all.json')];
+    const others = ['json /app/db.json', 'json /app/users/all.json'];
+    assert.deepEqual(await names([...files, written()]), ['files /app/orders', ...others]);
+    await dismiss('files', '/app/orders');
+    const later = [at('/app/orders/3.json'), at('/app/orders/a.db', 'sqlite'), written()];
+    assert.deepEqual(await names(later), ['sqlite /app/orders/a.db']);
   });
 
   it('Only the processes that end count, and the warnings of the others stay', async (test) => {

@@ -213,7 +213,7 @@ describe('The tools for coding agents on a cluster', () => {
       await assert.rejects(use('deis_setValues', { values: { TOKEN } }), /No tool removes/);
     for (const name of ['DATABASE_URL', 'STORE'])
       await assert.rejects(use('deis_setValues', { values: { [name]: '${{database.url}}x' } }), /reaches its data/);
-    await assert.rejects(use('deis_rollBack', { release: 1 }), /STORE, with which shop reaches its data/);
+    assert.match((await prepare('deis_rollBack', { release: 1 })).markdown, /This changes `STORE`/);
     assert.match(
       (await prepare('deis_setValues', { values: { TOKEN: 'a', B: 'b' } })).markdown,
       /value of `TOKEN`\..* release command/,

@@ -1,4 +1,7 @@
 import { recordForRollBack, settingsForRollBack } from '../../core/deploy/file/changes';
+import { liveValue } from '../../core/deploy/file/fields';
+import { isOwnValue } from '../../core/deploy/file/owner';
+import { describeKept } from '../../core/model/apps/rollBack';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
 import { type AppRecord, readApp, settingsOf } from '../cluster/appRecord';
@@ -10,13 +13,13 @@ import type { Stream } from '../stream';
 import type { Agent } from './agent';
 import { withChanges } from './changes/appChanges';
 import { changeApp } from './changes/change';
-import { withoutReplacedValues, withValues } from './values/databaseValues';
+import { withoutReplacedValues } from './values/databaseValues';
 import { otherAppsOf } from './releases/keptPlans';
 import { warnOfReplacedRedis } from './values/redisValue';
 import { runsInRollBack } from './changes/releaseCommand';
 import { listFileSecrets, withRelease, warnOfTypes } from './releases/releases';
 
-export async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
+async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
   const release = app.releases.find(({ version }) => version === wanted);
   if (release?.tag !== undefined) return await readRelease(release);
   const usable = app.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));
@@ -24,16 +27,46 @@ export async function readEarlier(app: AppRecord, wanted: number): Promise<Relea
   throw new AgentError('notFound', `${app.name} has no image for v${wanted}. ${advice}`);
 }
 
-/** The earlier release as it runs again. It keeps the secrets that a deis.jsonc has added since, because the app's data may need them. */
-export function dataForRollBack(app: AppRecord, now: ReleaseData, stored: ReleaseData): ReleaseData {
+/** `earlier`, with these variables as they are in `now`. No limit applies, because a rollback is never refused for its variables. */
+function keeping(earlier: ReleaseData, now: ReleaseData, names: readonly string[]): ReleaseData {
+  const config = Object.fromEntries([
+    ...Object.entries(earlier.config).filter(([name]) => !names.includes(name)),
+    ...Object.entries(now.config).filter(([name]) => names.includes(name)),
+  ]);
+  const templates = Object.keys(config).filter((name) =>
+    (names.includes(name) ? now : earlier).templates?.includes(name),
+  );
+  return { config, build: earlier.build, ...(templates.length > 0 && { templates }) };
+}
+
+const listDiffering = (a: ReleaseData, b: ReleaseData): string[] =>
+  Object.keys({ ...a.config, ...b.config })
+    .filter((name) => liveValue(a.config, name) !== liveValue(b.config, name))
+    .sort();
+
+const isSetByHand = ({ config, build }: ReleaseData, name: string): boolean =>
+  isOwnValue({ config, record: build?.record }, name);
+
+/**
+ * The earlier release as it runs again. It keeps the secrets that a deis.jsonc has added since, because the app's data may need them.
+ * Going back more than one release could bring back a leaked secret, so what someone has set or removed by hand is `kept` too.
+ */
+function planRollBack(app: AppRecord, now: ReleaseData, stored: ReleaseData, request: Input<'previewRollBack'>) {
+  const current = withoutReplacedValues(app, now);
   const earlier = withoutReplacedValues(app, stored);
   const formerSecrets = listFileSecrets(now);
-  const added = (formerSecrets ?? []).flatMap((name) =>
-    Object.hasOwn(earlier.config, name) ? [] : [[name, now.config[name] ?? null] as const],
-  );
-  const data = withValues(earlier, Object.fromEntries(added))?.data ?? earlier;
-  const record = recordForRollBack(now.build?.record, data.build?.record);
-  return { ...data, build: data.build && { ...data.build, record, formerSecrets } };
+  const added = (formerSecrets ?? []).filter((name) => !Object.hasOwn(earlier.config, name));
+  const restoresAll = request.restoreVariables === true || request.version === app.releases[1]?.version;
+  // Only a user removes a variable that a user has set.
+  const isKept = (name: string): boolean =>
+    isSetByHand(current, name) || (!Object.hasOwn(current.config, name) && isSetByHand(earlier, name));
+  const kept = restoresAll
+    ? []
+    : listDiffering(current, earlier).filter((name) => !added.includes(name) && isKept(name));
+  const mixed = keeping(earlier, current, [...added, ...kept]);
+  const record = recordForRollBack(now.build?.record, mixed.build?.record, kept);
+  const data: ReleaseData = { ...mixed, build: mixed.build && { ...mixed.build, record, formerSecrets } };
+  return { current, data, kept };
 }
 
 export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> {
@@ -42,10 +75,10 @@ export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollB
   return await changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old, data: now }) => {
     const stored = await readEarlier(old, input.version);
     for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
-    const data = dataForRollBack(old, now, stored);
+    const { data, kept } = planRollBack(old, now, stored, input);
     const settings = settingsForRollBack(settingsOf(old), now.build?.record, data.build?.record);
     const app = withRelease(withChanges(old, { settings }), id, rollBackSummary(input.version), data);
-    for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
+    for (const text of [...describeKept(kept), ...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
       stream.send({ event: 'warning', text });
     return { app, data, skipsReleaseCommand: input.skipReleaseCommand };
   });
@@ -82,18 +115,16 @@ function describeReleaseCommand(app: AppRecord, build: Build | undefined): strin
     : ['The release command does not run.'];
 }
 
-export async function previewRollBack({
-  app: name,
-  version,
-}: Input<'previewRollBack'>): Promise<Result<'previewRollBack'>> {
+export async function previewRollBack(input: Input<'previewRollBack'>): Promise<Result<'previewRollBack'>> {
+  const { app: name, version } = input;
   const app = await readApp(name);
   const others = otherAppsOf(await readState(), name);
   const now = await readRelease(app.releases[0]);
-  const then = dataForRollBack(app, now, await readEarlier(app, version));
-  const values = describeDifferences('Values', now.config, then.config);
+  const { current, data: then, kept } = planRollBack(app, now, await readEarlier(app, version), input);
+  const values = describeDifferences('Variables', current.config, then.config);
   const changes = [
     `${now.build?.tag === then.build?.tag ? 'The image stays the same' : `The image of v${version} runs again`}, and all processes restart.`,
-    ...(values.length === 0 ? ['No value changes.'] : values),
+    ...(values.length === 0 ? ['No variable changes.'] : values),
     ...describeDifferences('Process types', now.build?.commands, then.build?.commands),
     ...describeDifferences('Scheduled jobs', jobsIn(now), jobsIn(then)),
     'The database stays as it is, and no migration is undone.',
@@ -101,5 +132,5 @@ export async function previewRollBack({
     ...(others.length === 0 ? [] : [`The folder's other apps are not rolled back: ${joinNames(others, Infinity)}.`]),
   ];
   if (app.change?.isBuilding === true) changes.push('The deploy that is being built is stopped.');
-  return { changes };
+  return { changes, variables: { changed: listDiffering(current, then), kept } };
 }

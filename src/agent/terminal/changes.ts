@@ -23,16 +23,18 @@ function adviseSkipping(error: unknown): never {
 
 export async function rollBackApp(operation: Operation, request: RequestOf<'rollback'>): Promise<TerminalResult> {
   const { agent, stream, app } = operation;
-  const { version, skipReleaseCommand } = request;
+  const { version, skipReleaseCommand, restoreVariables } = request;
   if (version === app.releases[0]?.version)
     throw refusal(`v${version} is the current release of ${app.name}. Choose an earlier one from "deis releases".`);
-  for (const text of (await previewRollBack({ app: app.name, version })).changes)
-    stream.send({ event: 'output', text });
+  const input = { app: app.name, version, restoreVariables };
+  const { changes, variables } = await previewRollBack(input);
+  for (const text of changes) stream.send({ event: 'output', text });
+  const advice = variables?.kept.length
+    ? ['To restore the kept variables too, repeat the command with --restore-variables.']
+    : [];
   return await keptInLog(operation, `rollback v${version}`, async () => {
-    const released = await rollBack(agent, stream, { app: app.name, version, skipReleaseCommand }).catch(
-      adviseSkipping,
-    );
-    return { lines: [`Rolled ${app.name} back to v${version}, as the new release v${released.version}.`] };
+    const released = await rollBack(agent, stream, { ...input, skipReleaseCommand }).catch(adviseSkipping);
+    return { lines: [`Rolled ${app.name} back to v${version}, as the new release v${released.version}.`, ...advice] };
   });
 }
 

@@ -128,7 +128,7 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'rollback': {
       const version = /^v?([1-9]\d{0,8})$/.exec(needed('a release, which "deis releases" lists'))?.[1];
       if (version === undefined) throw misuse(name, 'A release is a number with a v before it.');
-      return { version: Number(version) };
+      return { version: Number(version), restoreVariables: flags.has('--restore-variables') };
     }
     case 'ps:scale':
       needed('a process type and its number', Infinity);

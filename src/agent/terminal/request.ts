@@ -28,7 +28,12 @@ export const TerminalRequest = v.variant('command', [
     since: v.optional(v.number()),
     follow: flag,
   }),
-  v.object({ command: v.literal('rollback'), ...ofRelease, version: STREAMS.rollBack.input.entries.version }),
+  v.object({
+    command: v.literal('rollback'),
+    ...ofRelease,
+    version: STREAMS.rollBack.input.entries.version,
+    restoreVariables: flag,
+  }),
   v.object({ command: v.literal('ps:scale'), ...ofChange, counts: STREAMS.scale.input.entries.counts }),
   v.object({ command: v.literal('ps:restart'), ...ofChange, type: STREAMS.restart.input.entries.type }),
   /** The text of an .env file follows the request. */

@@ -18,6 +18,7 @@ export const FLAGS = {
     value: 'TOKEN',
     effect: 'The folders that a refusal has named with this token never stop a change again.',
   },
+  '--restore-variables': { effect: 'Also restores the variables that were set or removed by hand.' },
   '--allow-missing': { effect: 'Restores although some objects are missing, or the text of the dump is damaged.' },
   '--keep-running': {
     effect: 'Restores although an app of the site has scheduled jobs or workers that are not paused.',
@@ -59,9 +60,9 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   releases: { example: '-a APP [--json]', summary: 'Lists the releases, newest first.', flags: ['--app', '--json'] },
   rollback: {
     example: '-a APP v7 [--skip-release-command]',
-    summary: 'Runs the image and the values of an earlier release again.',
-    flags: OF_RELEASE,
-    note: 'The database stays as it is, and no migration is undone.',
+    summary: 'Runs the image and the variables of an earlier release again.',
+    flags: [...OF_RELEASE, '--restore-variables'],
+    note: 'Going back more than one release keeps the variables that were set by hand. The database stays as it is, and no migration is undone.',
   },
   'ps:scale': {
     example: '-a APP web=4',

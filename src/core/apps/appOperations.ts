@@ -17,7 +17,8 @@ import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/apps/jobs';
-import type { ConfigOptions, ReleaseOptions } from '../model/deploys/releaseCommands';
+import type { RollBackOptions } from '../model/apps/rollBack';
+import type { ConfigOptions } from '../model/deploys/releaseCommands';
 import type { LogFilter, FoundLines } from '../model/apps/traffic';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
@@ -81,7 +82,7 @@ export interface AppOperations extends Disposable {
     app: string,
     version: number,
     context: OperationContext,
-    options?: ReleaseOptions,
+    options?: RollBackOptions,
   ): Promise<void>;
   run(
     clusterId: string,

@@ -6,6 +6,7 @@ import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
 import { isGuardedFromTools } from '../../core/model/data/dataValues';
 import type { FoundApp } from '../calls/findApp';
+import { previewRollBack, RESTORE_ARGUMENT } from '../apps/rollBack';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
 import { checkChange, findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
@@ -28,11 +29,11 @@ const describeReleaseCommand = (call: ToolCall): string =>
     : 'Its release command is skipped.';
 
 /** @throws ClusterError invalidInput */
-function keepDatabases(app: string, now: Values, affected: readonly string[], command: string): void {
+function keepDatabases(app: string, now: Values, affected: readonly string[]): void {
   const names = affected.filter((name) => isGuardedFromTools(name, now[name] ?? ''));
   if (names.length === 0) return;
   throw invalidInput(
-    `This would replace or remove ${joinNames(names)}, with which ${app} reaches its data. Nothing was changed. Ask the user to run ${command}.`,
+    `This would replace or remove ${joinNames(names)}, with which ${app} reaches its data. Nothing was changed. Ask the user to run Set App Configuration.`,
   );
 }
 
@@ -59,7 +60,7 @@ export const setValues: Tool = async (call) => {
   const now = known?.releases[0]?.values ?? {};
   // Equal values count too: otherwise the answer would confirm a guess.
   const replaced = entries.flatMap(([name]) => (Object.hasOwn(now, name) ? name : []));
-  keepDatabases(app, now, replaced, 'Set App Configuration');
+  keepDatabases(app, now, replaced);
   const warnings = await checkChange(found, [{ kind: 'restart', app }], call.signal);
   const set = async () => {
     // A first deploy may need its values beforehand.
@@ -110,7 +111,7 @@ export const scale: Tool = async (call) => {
 };
 
 export const rollBack: Tool = async (call) => {
-  const found = findApp(call, 'release', SKIP_ARGUMENT);
+  const found = findApp(call, 'release', SKIP_ARGUMENT, RESTORE_ARGUMENT);
   const { cluster, app } = found;
   const release = call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 });
   const [current, ...earlier] = (await readIfExists(found, call.signal))?.releases ?? [];
@@ -119,20 +120,30 @@ export const rollBack: Tool = async (call) => {
     throw invalidInput(
       `${app} can't be rolled back to v${release}. Call deisStatus with "app" for the releases that can run again.`,
     );
+  const restoreVariables = call.args.boolean(RESTORE_ARGUMENT, false);
+  const context = { signal: call.signal, report: () => undefined };
+  const { variables } = (await previewRollBack(found, { version: release, restoreVariables }, context)) ?? {};
+  // An old agent keeps no variable.
+  const changes = (name: string): boolean => variables?.changed.includes(name) ?? true;
   const { changed, added } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
-  keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
+  const named = [
+    sentence('This changes', changed.filter(changes)),
+    sentence('This removes', removed.filter(changes)),
+    sentence('This brings back', added.filter(changes)),
+    sentence('This keeps what was set or removed by hand:', variables?.kept ?? []),
+  ].join('');
   const warnings = await checkChange(found, [{ kind: 'restart', app }], call.signal);
   const change = async () => {
-    const args = { ...whereOf(found), ...skipOf(call), release };
+    const args = { ...whereOf(found), ...skipOf(call), release, ...(restoreVariables && { restoreVariables }) };
     const output = await outputOf(call, 'deis.app.rollBack', args);
-    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deisLogs to check it.`, output };
+    return { said: `Rolled back ${app} on ${cluster.name} to v${release}.${named} Call deisLogs to check it.`, output };
   };
   return {
     confirmation: {
       app: found,
       verb: 'Roll back',
-      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}${sentence('This brings back', added)} No migration is undone. ${describeReleaseCommand(call)}`,
+      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${named} No migration is undone. ${describeReleaseCommand(call)}`,
       warnings,
     },
     run: () => hidingValues(found, call.signal, change),

@@ -56,7 +56,8 @@ async function withShop(test: TestContext, config = {}) {
     warnings,
     set: (values: Record<string, string | null>) =>
       cluster.run((agent) => setConfig(agent, stream, { app: 'shop', values })),
-    rollBackTo: (version: number) => cluster.run((agent) => rollBack(agent, stream, { app: 'shop', version })),
+    rollBackTo: (version: number, restoreVariables = false) =>
+      cluster.run((agent) => rollBack(agent, stream, { app: 'shop', version, restoreVariables })),
     stored: () => cluster.run(async () => await readRelease((await readApp('shop')).releases[0])),
     /** What the process gets, once Swarm has filled in its own templates. */
     env(name: string): string | undefined {
@@ -102,7 +103,9 @@ describe('A reference to a database', () => {
     assert.match(warnings.join(), /stay text: OLD\./);
     await set({ OLD: '${{database.host}}' });
     assert.equal(env('OLD'), '192.0.2.54');
-    await rollBackTo(2);
+    await rollBackTo(1);
+    assert.equal(env('OLD'), '192.0.2.54');
+    await rollBackTo(2, true);
     assert.equal(env('OLD'), OLD);
   });
 

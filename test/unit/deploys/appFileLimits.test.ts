@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { rollBack } from '../../../src/ui/apps/rollBack';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { answering, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
@@ -20,7 +21,7 @@ async function open(t: TestContext, files: Files) {
 }
 
 describe('A generated key', () => {
-  it('survives every rollback to the time before the file, unlike a value that the user has set', async (t) => {
+  it('survives every rollback to the time before the file, even one that restores all variables', async (t) => {
     const { cluster, computer } = await open(t, {});
     await computer.deployAsProgram('shop');
     const [{ version } = assert.fail()] = cluster.record('shop').releases;
@@ -35,7 +36,7 @@ describe('A generated key', () => {
       () => computer.deployAsProgram('shop', '', { port: 80 }),
     ]) {
       await between();
-      assert.equal(textOf(await computer.rollBack('shop', version), 'error'), '');
+      await computer.call(rollBack, { app: 'shop', release: version, restoreVariables: true });
       assert.deepEqual(await computer.readConfig('shop'), values);
     }
   });

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/appRecord';
+import { rollBack } from '../../../src/ui/apps/rollBack';
 import { createRandom } from '../../faults/random.mjs';
 import { IS_LONG, LEFT_TO_CI } from '../../form';
 import { CLUSTER, CONTEXT, textOf, type Computer, type Shown } from './computer';
@@ -155,7 +156,7 @@ class History {
     const { version } = this.#pick(earlier);
     this.log.push(`Roll ${app} back to v${version}`);
     const hadOwnCommand = this.#commandOf(app) === OWN_COMMAND;
-    assert.equal(textOf(await this.computer.rollBack(app, version), 'error'), '');
+    await this.computer.call(rollBack, { app, release: version, restoreVariables: true });
     if (hadOwnCommand) assert.equal(this.#commandOf(app), OWN_COMMAND);
     this.#expect(app, this.#expectedOf(app, version));
   }

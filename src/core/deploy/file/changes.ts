@@ -182,13 +182,18 @@ export function settingsForRollBack(
 
 const RESTORED: readonly FieldKind[] = ['value', 'command', 'health', 'stop', 'init'];
 
-/** The record after a rollback. It has the earlier fields only of the kinds that a rollback restores, so that it stays true. */
+/**
+ * The record after a rollback. It has the earlier fields only of the kinds that a rollback restores, so that it stays true. The `kept`
+ * variables are not restored either.
+ */
 export function recordForRollBack(
   current: FileRecord | undefined,
   earlier: FileRecord | undefined,
+  kept: readonly string[],
 ): FileRecord | undefined {
   if (current === undefined || earlier === undefined) return earlier;
-  const isRestored = (id: string): boolean => RESTORED.some((kind) => id.startsWith(fieldId(kind)));
+  const isRestored = (id: string): boolean =>
+    RESTORED.some((kind) => id.startsWith(fieldId(kind))) && !kept.some((name) => id === fieldId('value', name));
   const mix = (now: Fields = {}, then: Fields = {}): Fields =>
     Object.fromEntries([
       ...Object.entries(now).filter(([id]) => !isRestored(id)),

@@ -325,9 +325,11 @@ describe('The commands for backups and sizes', () => {
     Object.assign(cluster, { redis });
     stub({ restore: () => Object.assign(cluster, { redis: undefined }) });
     const answers = [undefined, 'Run the Jobs Again', 'Empty Redis'];
-    const { shown } = stub(answerBoxes(...answers.flatMap((answer) => ['End Pause', answer])));
-    for (let round = 0; round < answers.length; round++) await endPause(services, readCall(target));
-    assert.match(shown[1]?.text ?? '', /jobs in the Redis of shop run again/);
+    for (const answer of answers) {
+      const { shown } = stub(answerBoxes('End Pause', answer));
+      await endPause(services, readCall(target));
+      assert.match(shown[1]?.text ?? '', /jobs in the Redis of shop run again/);
+    }
     assert.deepEqual(done, ['endPause', 'endPause', 'shop']);
   });
 

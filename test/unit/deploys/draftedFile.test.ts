@@ -71,9 +71,9 @@ describe('The drafted deis.jsonc', () => {
     assert.match((await draft(t, files, 'Edit as File')).text, /"VITE_API_URL": "\/\.".* \/\/ .*own address/);
   });
 
-  it('keeps a secret that the user has left empty, and does not ask for it again', async (t) => {
+  it('keeps a secret that the user has gone without, and does not ask for it again', async (t) => {
     const compose = "services: { web: { build: ., ports: ['80:80'], environment: { STRIPE_KEY: '${STRIPE_KEY:?}' } } }";
-    const { computer, text } = await draft(t, { Dockerfile, 'compose.yaml': compose }, 'Deploy', '');
+    const { computer, text } = await draft(t, { Dockerfile, 'compose.yaml': compose }, 'Deploy', '', 'Without It');
     assert.match(text, /"STRIPE_KEY": \{ "ask": true \}/);
     assert.equal(textOf(askedIn(await computer.deploy())), '');
   });

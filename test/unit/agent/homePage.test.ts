@@ -33,7 +33,10 @@ async function withShop(t: TestContext, page: Page) {
   Object.defineProperty(node.agent, 'containers', { get: () => ({ list: swarm.containers }) });
   cluster.intercept(/^GET \/containers\/json/, () =>
     swarm.processes.map((each) => ({
-      ...{ Id: each.ID, Created: 0, State: 'running', Status: '' },
+      Id: each.ID,
+      Created: 0,
+      State: 'running',
+      Status: '',
       Ports: [{ PublicPort: swarm.portOf(each) }],
     })),
   );

@@ -12,9 +12,9 @@ export const hasMachine = ({ state }: NodeSnapshot): boolean => state !== 'missi
 export const isPoweredOn = ({ state }: NodeSnapshot): boolean =>
   state === 'ready' || state === 'booting' || state === 'unreachable';
 
-/** An error offers Power On with the node of the failed command. If that node is not off, the user chooses one that is. */
+/** An error offers Power On with the node of the failed command. If that node is not off, the user chooses one that is. A click on a row stays with its node. */
 export function dropRunningNode(operator: LazyOperator, call: Call): void {
-  if (call.by === 'program' || call.target === undefined) return;
+  if (call.by === 'program' || call.target === undefined || call.isOfRow === true) return;
   const { clusterId, nodeName = '', instanceId } = call.target;
   const cluster = operator.find(clusterId);
   const node = cluster && findNamed(cluster, nodeName, instanceId);

@@ -11,9 +11,9 @@ const COMPILED = /\/(?:\.next\/(?:server|static|dev)|\.nuxt|\.svelte-kit|_astro|
 const BROWSER_PROFILE = /\/(?:\.pki|\.mozilla|\.config\/(?:chromium|google-chrome[\w-]{0,20}))(?:\/|$)/;
 /** The last two are the timer of Celery and the index of Nuxt Content. Both are made again at a start. */
 const DERIVED_FILE = /\.(?:tmp|part)$|^celerybeat-schedule|^contents\.sqlite$/i;
-/** The word itself, or one of the names that programs form with it. `geocaches` and `cachet` are something else. */
+/** A name that ends with the word, or one of the names that programs form with it. `geocaches` and `cachet` are something else. */
 const CACHE =
-  /(?<![a-z])(?:py|op|c|scc|ca|go|eh|mem|disk|file|http|web|page|image|img|tile|font|\w*lint)?cache(?:s|d|dir|db|files?)?(?![a-z])/i;
+  /(?<![a-z])(?:py|op|c|scc|ca|go|eh|mem|disk|file|http|web|page|image|img|tile|font|\w*lint)?cache(?:s|d|dir|db|files?)?(?![a-z])|cache(?![a-z])/i;
 const UPLOAD_FOLDER = /upload|^attachments?$|^media$/i;
 
 /** The app's own folder may have any name, so only the rest of a path says what it holds. */

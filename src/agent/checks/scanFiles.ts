@@ -35,12 +35,14 @@ export interface FileScan {
 
 /** A dismissal of uploads or of JSON data also covers the files that only their format has kept out of that warning. */
 function isDismissedFile(app: AppRecord, known: readonly DataAtRisk[], file: string, workDir: string): boolean {
-  const { base } = placeOf(file, workDir);
+  const { folder: place, base } = placeOf(file, workDir);
   const own = asText(dirname(file));
   const holds = (folder: string): boolean => folder === own || (folder.length > base.length && isInFolder(folder, own));
   return checksOf(app).dismissed.some(({ kind, subject }) => {
-    if (kind === 'json') return subject === undefined ? isJsonName(file) : subject === asText(file);
-    if (kind === OTHER_FILES) return subject === undefined || holds(subject);
+    if (kind === 'json') return subject === undefined ? isJsonName(file) : subject === asText(file) || holds(subject);
+    // A folder for uploads is dismissed only by its own name.
+    if (kind === OTHER_FILES)
+      return subject === undefined || (isAmongUploads(file, workDir) ? subject === asText(place) : holds(subject));
     if (kind !== 'uploads') return false;
     if (subject !== undefined) return holds(subject);
     return isAmongUploads(file, workDir) || known.some((each) => each.kind === kind && holds(each.subject));
@@ -54,22 +56,34 @@ function listOtherData(
   types: readonly string[] | undefined,
   known: readonly DataAtRisk[],
 ): DataAtRisk[] {
-  const folders = new Map<string, { base: string; file: string }>();
-  for (const { type, workDir, files } of replies.flatMap(({ data = [] }) => data.filter((each) => 'files' in each)))
-    for (const file of types?.includes(type) === false ? [] : files) {
-      const { folder, base } = placeOf(file, workDir);
-      if (!isDismissedFile(app, known, file, workDir)) folders.set(asText(folder), { base, file });
-    }
-  const named = new Set([
-    ...folders.keys(),
-    ...known.flatMap(({ kind, subject }) => (kind === 'uploads' ? subject : [])),
-  ]);
-  const isInner = (folder: string, base: string): boolean => {
+  const found = replies
+    .flatMap(({ data = [] }) => data.filter((each) => 'files' in each))
+    .filter(({ type }) => types?.includes(type) !== false)
+    .flatMap(({ workDir, files }) =>
+      files
+        .filter((file) => !isDismissedFile(app, known, file, workDir))
+        .map((file) => ({ ...placeOf(file, workDir), file, isUpload: isAmongUploads(file, workDir) })),
+    );
+  const dismissed = checksOf(app).dismissed.flatMap(({ kind, subject = [] }) => (kind === OTHER_FILES ? subject : []));
+  const children = new Map<string, number>();
+  for (const folder of new Set([...found.map((each) => asText(each.folder)), ...dismissed]))
+    children.set(dirname(folder), (children.get(dirname(folder)) ?? 0) + 1);
+  // An app may make a folder for each user, so several of them are named by their parent.
+  const folders = new Map(
+    found.map((each) => {
+      const parent = dirname(asText(each.folder));
+      const hasSiblings = !each.isUpload && parent.length > each.base.length && (children.get(parent) ?? 0) > 1;
+      return [hasSiblings ? parent : asText(each.folder), each];
+    }),
+  );
+  const uploads = new Set(known.flatMap(({ kind, subject }) => (kind === 'uploads' ? subject : [])));
+  const isInner = (folder: string, place: (typeof found)[number]): boolean => {
     const parent = dirname(folder);
-    return parent.length > base.length && (named.has(parent) || isInner(parent, base));
+    if (parent.length <= place.base.length) return false;
+    return uploads.has(parent) || (!place.isUpload && folders.has(parent)) || isInner(parent, place);
   };
   return [...folders]
-    .filter(([folder, { base }]) => !isInner(folder, base) && !known.some(({ subject }) => subject === folder))
+    .filter(([folder, place]) => !isInner(folder, place) && !known.some(({ subject }) => subject === folder))
     .map(([subject, { file }]) => ({ kind: OTHER_FILES, subject, example: asText(file) }));
 }
 
@@ -77,7 +91,7 @@ function listOtherData(
 function nameKnown(app: AppRecord, found: DataAtRisk, known: readonly DataAtRisk[], workDir: string): DataAtRisk[] {
   const { folder, base } = placeOf(found.subject, workDir);
   if (found.kind !== 'json' || folder === base) return [found];
-  const whole = { kind: OTHER_FILES, subject: folder, example: found.subject };
+  const whole = { kind: found.kind, subject: folder, example: found.subject };
   if (hasDismissed(app, whole)) return [];
   return [
     known.filter(({ kind, subject }) => kind === 'json' && isInFolder(folder, subject)).length > 1 ? whole : found,

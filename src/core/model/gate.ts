@@ -112,7 +112,8 @@ const WORDINGS: Readonly<Record<RuleCode, Wording>> = {
     options: SKIP_SQL,
   },
   unfinishedInit: {
-    instead: 'To run "init" again, drop those tables with Open psql, and repeat the deploy.',
+    instead:
+      'If its tables have no rows that you need, drop them with Open psql and repeat the deploy, which runs "init" again.',
     goal: 'release without it this once',
     options: SKIP_SQL,
   },

@@ -50,7 +50,8 @@ const QUESTIONS: Readonly<Record<Exclude<RuleCode, 'erasesFiles'>, Question>> = 
   openSql: ABOUT_SQL,
   unfinishedInit: {
     question: 'The database may lack some of its tables. Deploy anyway?',
-    advice: 'To run "init" again, cancel and drop its tables with Open psql.',
+    advice:
+      'If its tables have no rows that you need, cancel and drop them with Open psql. The next deploy then runs "init" again.',
     button: 'Deploy Without It',
   },
   rowSecurity: {

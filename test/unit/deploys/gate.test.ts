@@ -9,6 +9,7 @@ import { answering, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 import { fakeDatabase, PHONE, USERS } from './sqlSite';
 import { openTerminal } from './terminal';
+import { replacesAddress } from '../../../src/core/deploy/file/risks';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
 const fileWith = (env: object) => ({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env } } }) });
@@ -62,6 +63,7 @@ const CASES: Record<Exclude<RuleCode, 'workRuns'>, Case> = {
   },
   staleCommit: {
     async arrange({ computer }) {
+      computer.write({ code: 'colleague' });
       await computer.push('shop');
       computer.git('reset', '--hard', 'HEAD~');
     },
@@ -230,10 +232,49 @@ describe('The gate', () => {
     assert.deepEqual([cluster.running('shop')?.code, cluster.builds], ['new', 2]);
   });
 
-  it('lets the password of an outside database change', async (t) => {
-    const { computer } = await openShop(t);
-    await computer.setConfig('shop', { DB_PASSWORD: 'first' });
-    await computer.setConfig('shop', { STORE_URL: OLD.replace('secret', 'rotated'), DB_PASSWORD: 'second' });
-    await assert.rejects(computer.setConfig('shop', { DB_PASSWORD: null }), /DB_PASSWORD.*"replaceAddress"/);
+  it('takes only another place for a replaced address', () => {
+    const replaces = ([name = '', before = '', after]: string[]): boolean => replacesAddress(name, before, after);
+    const moved = [
+      ['MARIADB_HOST', 'a.example', 'b.example'],
+      ['DB_NAME', 'shop', 'other'],
+      ['GRAPH', 'neo4j+s://a.example', 'neo4j+s://b.example'],
+      ['CLICKHOUSE_URL', 'https://a.example/shop', 'https://a.example/other'],
+      ['STORE', 'postgres://ann.one:x@pool.example/db', 'postgres://ann.two:x@pool.example/db'],
+      ['ConnectionStrings__Main', 'Host=a;Password=x', 'Host=b;Password=x'],
+      ['STORE', 'jdbc:sqlserver://a;databaseName=one', 'jdbc:sqlserver://a;databaseName=two'],
+      ['STORE', OLD],
+    ];
+    const stayed = [
+      ['STORE', OLD, `${OLD.replace('secret', 'rotated')}?sslmode=require`],
+      ['STORE', 'jdbc:postgresql://a/db?password=x', 'jdbc:postgresql://a/db?password=y'],
+      ['ConnectionStrings__Main', 'Host=a;Password=x', 'Host=a;Password=y'],
+      ['DB_PASSWORD', 'first', 'second'],
+      ['SUPABASE_ANON_KEY', 'first', 'second'],
+      ['REDIS_TTL', '1h', '2h'],
+      ['DB_LOG_LEVEL', 'info'],
+      ['MAIL_URL', 'smtp://a.example', 'smtp://b.example'],
+      ['API_URL', 'https://a.example', 'https://b.example'],
+    ];
+    assert.deepEqual([...moved, ...stayed].filter(replaces), moved);
+  });
+
+  it('dismisses no known format and no uploads together with other files of their folder', async (t) => {
+    const shop = await openShop(t);
+    const push = (refusal = '') =>
+      WITH_OPTIONS['a push']?.(shop, CASES.erasesFiles, refusal.slice(refusal.indexOf('To dismiss')));
+    const others = (...files: string[]) => ({ type: 'web', workDir: '/app', files });
+    await shop.cluster.write(
+      'shop',
+      others('/app/data/heartbeat', '/app/exports/alice/a.csv', '/app/exports/bob/b.csv'),
+    );
+    assert.equal(await push(await push()), '');
+    await shop.cluster.write('shop', others('/app/data/heartbeat', '/app/exports/carol/c.csv'));
+    assert.equal(await push(), '');
+    await shop.cluster.write(
+      'shop',
+      { kind: 'json', path: '/app/data/orders.json' },
+      others('/app/data/uploads/song.mp3'),
+    );
+    assert.match((await push()) ?? '', /orders\.json[^]*data\/uploads|data\/uploads[^]*orders\.json/);
   });
 });

@@ -115,10 +115,12 @@ export function findGaps(judged: Judged, lines: readonly string[]): Gaps {
   const { steps, others, changed } = compare(judged, lines);
   const isOpen = isUnanswered(judged.tables);
   const { hasReleaseCommand } = judged;
+  // Another numbered file may be sample data, so it explains a changed file only if the user runs it.
+  const hasStep = steps.length > 0 || others.some(({ file }) => judged.tables.answer?.apply.includes(file));
   return {
     steps: steps.filter(isOpen),
     others: hasReleaseCommand ? [] : others.filter(isOpen),
-    changed: hasReleaseCommand || steps.length + others.length > 0 ? [] : changed.filter(isOpen),
+    changed: hasReleaseCommand || hasStep ? [] : changed.filter(isOpen),
   };
 }
 
@@ -127,7 +129,7 @@ export function linesOfAccepted(judged: Judged, lines: readonly string[]): strin
   const { steps, others, changed, earlier } = compare(judged, lines);
   const { apply = [], dismiss = [] } = judged.tables.answer ?? {};
   const isSettled = ({ file }: SqlFileHash): boolean => apply.includes(file) || dismiss.includes(file);
-  const hasStep = [...steps, ...others].some(isSettled);
+  const hasStep = steps.some(isSettled) || others.some(({ file }) => apply.includes(file));
   const settled = judged.hasReleaseCommand
     ? [...others, ...changed]
     : changed.filter((each) => hasStep || isSettled(each));

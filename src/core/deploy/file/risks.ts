@@ -1,6 +1,6 @@
 /** The changes of a file that only a user in the window may agree to. */
 import { fieldId } from '../../model/apps/appFile';
-import { leadsToData } from '../../model/data/dataValues';
+import { addressIn } from '../../model/data/dataValues';
 import type { Difference } from './compare';
 import { lacksCount, pathOf, type LiveApp } from './fields';
 import { referencesIn, refersToStore, STORES } from './references';
@@ -46,16 +46,11 @@ const storesIn = (text: string): string =>
     .sort()
     .join();
 
-/** A new password leads to the same data. */
-function withoutPassword(name: string, value: string): string {
-  if (/PASS(?:WORD|WD)?$|_PWD$/i.test(name)) return value === '' ? '' : 'set';
-  return value.replace(/^([\w+:]+\/\/[^:@/]*):[^/]*@/, '$1@');
-}
-
 /** Whether the app would leave its data behind with the variable `after`. Another form of the same store's address does not count. */
 export function replacesAddress(name: string, before: string, after = ''): boolean {
   if (refersToStore(before)) return storesIn(before) !== storesIn(after);
-  return withoutPassword(name, before) !== withoutPassword(name, after) && leadsToData(name, before);
+  const address = addressIn(name, before);
+  return address !== undefined && address !== addressIn(name, after);
 }
 
 /** The same for a change of the file. A new store takes the place of the app's own address. */

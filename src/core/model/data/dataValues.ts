@@ -21,3 +21,24 @@ export function leadsToData(name: string, value: string): boolean {
     /\binitial catalog=/i.test(value)
   );
 }
+
+const OTHER_STORE = /DB(?:_|$)|SQL|NEO4J|COUCH|CLICKHOUSE|CASSANDRA|ELASTIC|ORACLE|TURSO|VALKEY/i;
+const PART_OF_ADDRESS =
+  /(?:HOSTS?|SERVERS?|ADDR(?:ESS)?|ENDPOINT|SOCKET|UR[LI]|DSN|PORT|NAME|USER|DATABASE|DB|SCHEMA|PATH|FILE|CONNECTION|STRING)$/i;
+/** Any other scheme may be that of a store. */
+const NO_STORE = /^(?:https?|wss?|smtps?|smtp\+\w+|imaps?|ldaps?|socks\w*|grpcs?)$/i;
+const URL_PARTS = /^([\w+:.-]+):\/\/(?:([^:@/]*)(?::[^/]*)?@)?([^?;]*)/;
+/** In a connection string, or in the query of a URL. */
+const PLACE_OPTION =
+  /(?:^|[;?&\s])((?:host|server|data source|port|database(?:name)?|dbname|initial catalog|schema)\s*=[^;&\s]*)/gi;
+
+/** The part of a variable that says where the data is, so without its password and its options. Undefined: it has none. */
+export function addressIn(name: string, value: string): string | undefined {
+  const isOfStore = leadsToData(name, value) || (OTHER_STORE.test(name) && !isSwitch(value) && !/^[01]?$/.test(value));
+  const options = [...value.matchAll(PLACE_OPTION)].map(([, option]) => option).sort();
+  const [, scheme, user = '', place] = URL_PARTS.exec(value) ?? [];
+  if (scheme !== undefined) return isOfStore || !NO_STORE.test(scheme) ? [user, place, ...options].join() : undefined;
+  if (!isOfStore) return undefined;
+  if (options.length > 0) return options.join();
+  return PART_OF_ADDRESS.test(name) || DATA_VALUE.test(value) ? value : undefined;
+}

@@ -94,9 +94,9 @@ describe('The scan of files before a change', () => {
     const { names, dismiss } = await withShop(test);
     const at = (path: string, kind: 'json' | 'sqlite' = 'json') => ({ kind, path, holdsCode: false });
     const files = [at('/app/db.json'), at('/app/orders/1.json'), at('/app/orders/2.json'), at('/app/users/all.json')];
-    const others = ['json /app/db.json', 'json /app/users/all.json'];
-    assert.deepEqual(await names([...files, written()]), ['files /app/orders', ...others]);
-    await dismiss('files', '/app/orders');
+    const named = ['json /app/db.json', 'json /app/orders', 'json /app/users/all.json'];
+    assert.deepEqual(await names([...files, written()]), named);
+    await dismiss('json', '/app/orders');
     const later = [at('/app/orders/3.json'), at('/app/orders/a.db', 'sqlite'), written()];
     assert.deepEqual(await names(later), ['sqlite /app/orders/a.db']);
   });

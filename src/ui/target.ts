@@ -59,7 +59,13 @@ export const nodeTarget = ({ id }: { readonly id: string }, { name, instanceId }
  * pick is stored as the target, so that remedies offered later apply to it.
  */
 export type Call =
-  | { readonly by: 'user'; target?: Target; readonly isOfRow?: true; readonly faultId?: string | undefined; readonly resource?: vscode.Uri }
+  | {
+      readonly by: 'user';
+      target?: Target;
+      readonly isOfRow?: true;
+      readonly faultId?: string | undefined;
+      readonly resource?: vscode.Uri;
+    }
   | { readonly by: 'program'; readonly args: Arguments };
 
 /** Tree rows have a target, the Explorer and editors a resource. Any other argument must be an argument object from a program. */
@@ -75,7 +81,12 @@ export function readCall(argument: unknown): Call {
   }
   if (isTargeted(argument)) {
     const { target, faultId } = argument;
-    return { by: 'user', isOfRow: true, ...(target !== undefined && { target }), ...(faultId !== undefined && { faultId }) };
+    return {
+      by: 'user',
+      isOfRow: true,
+      ...(target !== undefined && { target }),
+      ...(faultId !== undefined && { faultId }),
+    };
   }
   return { by: 'program', args: readArguments(argument) };
 }

@@ -3,7 +3,7 @@
 import { MINUTE } from '../system/timing';
 import type { AppRecord } from '../cluster/appRecord';
 import type { Peers, RecentSummary } from '../cluster/peers';
-import { FAILURE_WINDOW_MS, sumOfSteps, type RequestFailures } from '../../core/model/apps/traffic';
+import { COUNT_DELAY_MS, FAILURE_WINDOW_MS, sumOfSteps, type RequestFailures } from '../../core/model/apps/traffic';
 import type { RequestCounts } from '../router/counting';
 
 const MIN_FAILED = 10;
@@ -14,6 +14,8 @@ const QUIET_MS = 2 * MINUTE;
 const AFTER_RELEASE_MS = 15 * MINUTE;
 /** So many good answers after the last error show that the app has recovered. */
 const MIN_ANSWERED = 10;
+/** A router that has counted no errors for this long has had a whole interval without any, and time to report it. */
+const IDLE_MS = 2 * COUNT_DELAY_MS;
 const SETTLING = { withinMs: 1.5 * MINUTE, quietMs: 0.5 * MINUTE } as const;
 
 /** One app's last minutes at this node's router. */
@@ -91,7 +93,9 @@ export function judgeRequests(
   const isUnclear = isQuiet && lastAt - workAt < SETTLING.withinMs;
   const answered = sumOfSteps(summaries.map(({ justAnswered = 0 }) => justAnswered));
   const hasRecovered = isUnclear || (isQuiet && answered >= MIN_ANSWERED);
-  const hasEnded = summaries.some(({ goodAt = 0 }) => goodAt > lastAt);
+  const isOver = ({ errors: own, goodAt = 0 }: RecentSummary): boolean =>
+    own === undefined || goodAt > own.last || Date.now() - own.last > IDLE_MS;
+  const hasEnded = summaries.every(isOver) && summaries.some(({ goodAt = 0 }) => goodAt > lastAt);
   return {
     isUnclear,
     hasRecovered,

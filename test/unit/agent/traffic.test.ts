@@ -211,6 +211,22 @@ describe('The counts of requests', () => {
     assert.deepEqual(haveEnded, [undefined, false, false, true, false]);
   });
 
+  it("don't end the errors of one router by a good request at another, until the first has been quiet", (t) => {
+    t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+    const routers = { a: new RecentRequests(), b: new RecentRequests() };
+    const peers = {
+      living: ['a', 'b'],
+      lastReport: (name: 'a' | 'b') => ({ requests: [routers[name].summarize('shop')] }),
+    };
+    routers.a.add({ requests: 100, failed: 100, totalMs: 0 });
+    const haveEnded = [1_000, 5_000, 5_000].map((ms) => {
+      t.mock.timers.tick(ms);
+      routers.b.add({ requests: 1, failed: 0, totalMs: 0 });
+      return judgeRequests({ name: 'shop', releases: [] }, peers as never).hasEnded;
+    });
+    assert.deepEqual(haveEnded, [false, false, true]);
+  });
+
   // Each pair is one minute's requests and failures. v7 is released after the second minute, and v8 after the fourth.
   for (const [title, minutes, expected] of [
     ['a few errors at a quiet site', '2/2 3/3 1/1', undefined],

@@ -54,7 +54,8 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
   if (action === undefined) return undefined;
   if (action.erasure === undefined) return await askForOne(rules, title, name);
   const { value, question, button } = action.erasure;
-  const detail = 'All processes of the app restart without its value. A rollback to an earlier release brings it back.';
+  const detail =
+    'All processes of the app restart without its value. Until the next release, a rollback by one release brings it back.';
   return (await confirm(`${question} ${app} on ${cluster.name}?`, detail, button)) ? { [name]: value } : undefined;
 
   /** Reads the names again, because another program may have added some since the tree was refreshed. */
@@ -70,7 +71,7 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
 async function chooseName(names: readonly string[], app: string): Promise<{ label: string } | string | undefined> {
   if (names.length === 0) return '';
   const items = [
-    { label: '$(add) New Values…', typed: 'new variable' },
+    { label: '$(add) New Values…', typed: 'new variable', mask: (text: string) => text.replace(/([=:]).*/s, '$1…') },
     ...names.map((label) => ({ label, description: 'change or remove' })),
   ];
   return await chooseOrAdd<{ label: string }>(items, { title: `Configuration of ${app}` });

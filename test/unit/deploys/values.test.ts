@@ -11,6 +11,7 @@ import { configRow } from '../../../src/ui/apps/configRow';
 import { askForApp } from '../../../src/ui/deploy/askForSource';
 import { chooseCluster } from '../../../src/ui/deploy/deployCluster';
 import { Target } from '../../../src/ui/target';
+import { answeredList } from '../../answeredList';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files, type User } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -54,6 +55,22 @@ describe('A list that offers a new item', () => {
     await computer.run(setConfig, SHOP, typing('MAIL', 'on'));
     assert.deepEqual(await computer.readConfig('shop'), { MAIL_KEY: 'kept', MAIL: 'on' });
   });
+
+  it('prefers a variable whose name differs only in case, and shows no pasted value', async (t) => {
+    const computer = await deployed(t);
+    await computer.setConfig('shop', { MAIL_KEY: 'kept' });
+    assert.match(textOf(await computer.run(setConfig, SHOP, typing('mail_key')), 'list'), /MAIL_KEY of shop/);
+
+    const list = answeredList(() => 'SECRET=value');
+    const paste: Command = (services, call) => {
+      t.mock.method(vscode.window, 'createQuickPick', () => list);
+      // Escape follows instead of Enter.
+      Object.assign(list, { onDidAccept: () => undefined, onDidHide: (hide: () => void) => setImmediate(hide) });
+      return setConfig(services, call);
+    };
+    await computer.run(paste, SHOP, typing());
+    assert.equal(list.items[0]?.label, '$(add) SECRET=…');
+  });
 });
 
 describe('The values of an app', () => {
@@ -66,6 +83,9 @@ describe('The values of an app', () => {
       return await computer.readConfig('shop');
     };
     for (const answers of [['Change', ''], ['Make Empty'], ['Remove']]) assert.deepEqual(await after(...answers), both);
+
+    const asked = await computer.run(setConfig, SHOP, answering('KEY', 'Remove'));
+    assert.match(textOf(asked, 'dialog'), /Until the next release, a rollback by one release brings it back\./);
 
     assert.deepEqual(await after('Make Empty', 'Make Empty'), { ...both, KEY: '' });
     const details = await computer.core.apps.readDetails(CLUSTER, 'shop', CONTEXT.signal);

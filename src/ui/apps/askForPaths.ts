@@ -18,10 +18,11 @@ export async function askForPaths(
   if (old === undefined) return undefined;
 
   const value = typeof old === 'string' ? old : old.prefix;
-  const kept = paths.filter(({ prefix }) => prefix !== value);
+  const kept = paths.filter(({ prefix }) => typeof old === 'string' || prefix !== old.prefix);
+  const removal = typeof old === 'string' ? '' : ' Leave it empty to remove the path.';
   const answer = await showInputBox({
     title,
-    prompt: 'Enter the path that another app should answer, such as /api. Leave it empty to remove the path.',
+    prompt: `Enter the path that another app should answer, such as /api.${removal}`,
     value,
     ignoreFocusOut: true,
     validateInput: (text) => (text.trim() === '' ? undefined : pathsProblem([...kept, { prefix: text.trim(), app }])),

@@ -31,6 +31,11 @@ export interface ScaledClock extends Clock {
 export function createScaledClock(monotonicMs: () => number = () => performance.now()): ScaledClock {
   const estimate = new TimeEstimate(monotonicMs);
   const running = new Set<() => void>();
+  let pulse: NodeJS.Timeout | undefined;
+  const noteAwake = (): void => {
+    estimate.noteAwake();
+    pulse = setTimeout(noteAwake, CHECK_MS).unref();
+  };
 
   /** Runs when no real milliseconds are left. How many there are is asked again after each announcement. */
   const start = (msLeft: () => number, run: () => void, keepsAlive = true): Timer => {
@@ -100,6 +105,8 @@ export function createScaledClock(monotonicMs: () => number = () => performance.
     follow(announced) {
       if (announced === undefined) estimate.release();
       else estimate.correct(announced);
+      clearTimeout(pulse);
+      if (announced !== undefined) noteAwake();
       running.forEach((wait) => wait());
     },
   };

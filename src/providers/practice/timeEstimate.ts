@@ -10,6 +10,8 @@ const CLOSE_LEAD_MS = 3_000;
 const MIN_LEAD_MS = 30;
 /** After this long without an answer, the provider counts as hung. Its clock then runs again, so that timeouts can expire. */
 const HUNG_MS = 30_000;
+/** The editor's timers confirm that it runs at least this often. The rest of a longer gap does not count as a hang of the provider. */
+const MAX_GAP_MS = 2_000;
 /** Shorter intervals don't show how fast the provider's time really runs. */
 const MIN_MEASURED_MS = 100;
 /** Each exchange counts with this share at least, so that a very slow simulation still shows a dead node in time. */
@@ -37,6 +39,8 @@ export class TimeEstimate {
   /** The provider's time up to which `#answerMs` counts. */
   #counted = -Infinity;
   #backAt = -Infinity;
+  /** When the editor was last known to run, and for how much of the silence it had run by then. */
+  #awake = { at: 0, ms: 0 };
   /** How many measurements need the short lead. */
   measurements = 0;
 
@@ -109,6 +113,11 @@ export class TimeEstimate {
     this.#isAnnounced = true;
   }
 
+  /** Call this from a timer, so that a frozen editor can be told from a hung provider. */
+  noteAwake(): void {
+    this.#awake = { at: this.monotonicMs(), ms: this.#awakeMs };
+  }
+
   /** No more announcements will come. */
   release(): void {
     this.#answerMs = this.#answerTime();
@@ -129,6 +138,7 @@ export class TimeEstimate {
     this.#speed = speed;
     this.#provider = now;
     this.#real = this.monotonicMs();
+    this.#awake = { at: this.#real, ms: 0 };
     this.#rate = rate;
   }
 
@@ -136,8 +146,13 @@ export class TimeEstimate {
     return this.monotonicMs() - this.#real;
   }
 
+  /** The part of the silence in which the editor could have heard the provider. */
+  get #awakeMs(): number {
+    return this.#awake.ms + Math.min(this.monotonicMs() - this.#awake.at, MAX_GAP_MS);
+  }
+
   get #isLate(): boolean {
-    return this.#isAnnounced && this.#silentMs >= this.leadMs && this.#silentMs < HUNG_MS;
+    return this.#isAnnounced && this.#silentMs >= this.leadMs && this.#awakeMs < HUNG_MS;
   }
 
   /** The part of the silence in which the provider is taken to have run. */
@@ -146,7 +161,7 @@ export class TimeEstimate {
   }
 
   get #hungMs(): number {
-    return this.#isAnnounced ? Math.max(0, this.#silentMs - HUNG_MS) : 0;
+    return this.#isAnnounced ? Math.max(0, this.#awakeMs - HUNG_MS) : 0;
   }
 
   #answerTime(): number {

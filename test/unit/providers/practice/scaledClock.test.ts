@@ -129,10 +129,20 @@ describe('The clock of a practice cloud', () => {
 
     clock.follow({ speed: 60, now: clock.now() });
     const deadline = clock.deadline(5 * MINUTE);
-    await pass(30_000);
+    for (let second = 0; second < 30; second += 1) await pass(1_000);
     assert.equal(deadline.hasPassed, false);
-    await pass(5_000);
+    for (let second = 0; second < 5; second += 1) await pass(1_000);
     assert.equal(deadline.hasPassed, true);
+  });
+
+  it('no wait or call loses the time in which the editor was frozen', async () => {
+    clock.sync({ speed: 60, now: 0 });
+    clock.follow({ speed: 60, now: 0 });
+    note('wait', clock.sleep(10 * MINUTE));
+    const timeout = clock.timeout(45_000);
+    await pass(2 * MINUTE);
+    await beat(1_000, 18_000, 60);
+    assert.deepEqual([ends.has('wait'), timeout.aborted, clock.isHung()], [false, false, false]);
   });
 
   it('the practice clock ignores an announcement that a later one has overtaken', async () => {
@@ -210,7 +220,7 @@ describe('The clock of a practice cloud', () => {
   it('the practice clock tells that the practice cloud hangs, and continues with its time when it is back', async () => {
     clock.sync({ speed: 60, now: 0 });
     clock.follow({ speed: 60, now: 0 });
-    await pass(10 * MINUTE);
+    for (let second = 0; second < 600; second += 1) mock.timers.tick(1_000);
     assert.ok(clock.isHung() && clock.now() > 60 * MINUTE);
     clock.follow({ speed: 60, now: 30_000 });
     assert.deepEqual([clock.isHung(), clock.now()], [true, 30_000]);

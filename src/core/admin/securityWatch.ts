@@ -5,6 +5,7 @@ import { ClusterError } from '../model/errors';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { withNode } from '../ssh/nodes';
 import { ClusterFiles } from '../steps/clusterFiles';
+import { answerTimeout } from '../steps/poll';
 import type { Disposable } from '../ports/host';
 import type { Run } from '../ports/step';
 import type { UsersSeen } from '../ports/admin';
@@ -77,9 +78,9 @@ export class SecurityWatch extends ClusterPoller {
 
   async #update(cluster: ClusterSnapshot, lifetime: AbortSignal): Promise<void> {
     const before = this.#seen.get(cluster.id) ?? (await this.#load(cluster.id));
-    const signal = AbortSignal.any([lifetime, AbortSignal.timeout(MAX_READ_MS)]);
     try {
-      const run = await this.parts.runner.open(cluster.id, signal);
+      const opened = await this.parts.runner.open(cluster.id, lifetime);
+      const run = { ...opened, signal: AbortSignal.any([lifetime, answerTimeout(opened.provider.clock, MAX_READ_MS)]) };
       const { users } = run.platform;
       const [admin, platform, changedHostKeys] = await Promise.all([
         users?.readAdmin(run),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import type { SecuritySeen } from '../../../../src/core/admin/securityWatch';
+import { SecurityWatch, type SecuritySeen } from '../../../../src/core/admin/securityWatch';
 import type { Operator } from '../../../../src/core/operator';
 import { SPEC } from '../../../samples';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
@@ -43,6 +43,28 @@ describe('What the Security section knows of a platform', () => {
       ['admin', true, 1, 'admin_only'],
     );
     assert.equal(seen.seenAt, seenAt);
+  });
+
+  it("A reading times out by the provider's clock", async (t) => {
+    const signal = await new Promise<AbortSignal>((resolve) => {
+      const cluster = { id, state: 'healthy', nodes: [] };
+      const observer = { snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
+      const readAdmin = (run: { signal: AbortSignal }) => new Promise(() => resolve(run.signal));
+      const run = {
+        provider: { clock: { timeout: () => AbortSignal.abort() } },
+        platform: { users: { readAdmin, observe: () => undefined } },
+      };
+      const watch = new SecurityWatch({
+        deps: { observer, storageFolder: harness.folder },
+        clusterStore: { onRemove: () => undefined },
+        runner: { open: async () => run },
+        changed: () => undefined,
+      } as never);
+      t.after(() => watch.dispose());
+      watch.watch();
+    });
+
+    assert.equal(signal.aborted, true);
   });
 
   it('A password that was changed elsewhere is noticed', async () => {

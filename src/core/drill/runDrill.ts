@@ -187,7 +187,7 @@ async function powerOffAndOn(
 
   drill.report(`${words.startingNodes} ${names}`, 0.6);
   // The power-on does this too, but its time would then count as part of the recovery.
-  await Promise.all(plan.nodes.map(async (name) => await run.notePower?.(name, true)));
+  await Promise.all(plan.nodes.map(async (name) => await run.notePower?.(name, true, run.signal)));
   const onAt = await readExactTime(run.provider.clock, run.signal);
   await Promise.all(plan.nodes.map((name) => runNodePlan(run, name, 'power_on')));
   const missing = (): string[] => findMissing(placement, monitor.units);

@@ -18,7 +18,7 @@ import { RosterSync } from './rosterSync';
 import { withLease } from './withLease';
 
 export interface RunnerDeps {
-  notePower?(clusterId: string, nodeName: string, isOff: boolean): Promise<void>;
+  notePower?(clusterId: string, nodeName: string, isOff: boolean, signal: AbortSignal): Promise<void>;
   openProvider(name: ProviderName): Promise<Provider>;
   platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
   /** Read again for each operation. */
@@ -156,7 +156,7 @@ export class OperationRunner {
       signal,
       destroyed: this.operations.untilDestroyed(clusterId),
       settings: this.deps.settings(),
-      notePower: async (nodeName, isOff) => await this.deps.notePower?.(clusterId, nodeName, isOff),
+      notePower: async (...args) => await this.deps.notePower?.(clusterId, ...args),
       report: () => undefined,
     };
   }

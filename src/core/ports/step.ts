@@ -42,8 +42,8 @@ export interface Run {
   /** Absent: each read asks a node. */
   readonly replies?: Replies | undefined;
   readonly approver?: Approver | undefined;
-  /** Lets the timeline note whether a node is off, before that changes. Never rejects. */
-  notePower?(nodeName: string, isOff: boolean): Promise<void>;
+  /** Lets the timeline note whether a node is off, before that changes. Never rejects, and ends early when `signal` aborts. */
+  notePower?(nodeName: string, isOff: boolean, signal: AbortSignal): Promise<void>;
   /** Reports the progress of the running step in a few words: "3 of 5 answer". */
   report(detail: string): void;
 }

@@ -147,7 +147,7 @@ export const actionStep = (nodeName: string, type: keyof typeof STATUS, guard?: 
   title: `${type === 'power_off' ? 'Power off' : 'Power on'} ${nodeName}`,
   observe: async (run) => (await statusOf(run, nodeName)) === STATUS[type],
   async apply(run) {
-    await run.notePower?.(nodeName, type === 'power_on');
+    await run.notePower?.(nodeName, type === 'power_on', run.signal);
     run.signal.throwIfAborted();
     await guard?.(run);
     await setPower(run, nodeName, type);

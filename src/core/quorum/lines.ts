@@ -17,6 +17,8 @@ export interface Line extends Moment {
 export const MAX_LINES = 200;
 /** A unit that starts on another node later than this after the loss of its node moves for another reason. */
 const MAX_MOVE_MS = 30 * 60_000;
+/** Two editors read the exact time of one event with at most this difference. */
+const SAME_MOMENT_MS = 5_000;
 
 export function subjectOf(change: Change): string {
   if (change.kind === 'node') return `node ${change.node}`;
@@ -34,6 +36,13 @@ export function addLines(lines: readonly Line[], added: readonly Line[]): Line[]
     .map(beforeNext)
     .sort((a, b) => b.at - a.at || b.id - a.id)
     .slice(0, MAX_LINES);
+}
+
+/** Whether the lines of two editors tell the same event. Their durations may differ. */
+export function isSameEvent(a: Line, b: Line): boolean {
+  const gist = ({ text }: Line): string => text.replace(/ (after|within) .*/, '');
+  const isApart = a.isExact && b.isExact && Math.abs(a.at - b.at) > SAME_MOMENT_MS;
+  return a.subject === b.subject && gist(a) === gist(b) && !isApart;
 }
 
 interface Words {

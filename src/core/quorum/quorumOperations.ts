@@ -35,10 +35,10 @@ export function createQuorumOperations(parts: OperatorParts) {
     /** The timeline so far. Undefined until the first state of the cluster is known. `onDidChange` fires when it changes. */
     read: (clusterId: string) => recorders.get(clusterId)?.record,
     /** Continues a timeline that has begun, also while nothing is watched, and after a cancel. */
-    async notePower(clusterId: string, nodeName: string, isOff: boolean): Promise<void> {
+    async notePower(clusterId: string, nodeName: string, isOff: boolean, signal: AbortSignal): Promise<void> {
       if (!recording.isRunning && !(await files.clusterIds()).includes(clusterId)) return;
       const handle = recording.watch();
-      await recorders.get(clusterId)?.notePower(nodeName, isOff);
+      await recorders.get(clusterId)?.notePower(nodeName, isOff, signal);
       handle.dispose();
     },
     dispose: () => recording.dispose(),

@@ -6,7 +6,7 @@ import { readExactTime } from '../steps/poll';
 import { without } from '../watch/observation';
 import { realTime } from '../watch/pollInterval';
 import { SharedReads } from '../watch/sharedReads';
-import { addLines, describeChange, findQuorumLoss, subjectOf, type Line } from './lines';
+import { addLines, describeChange, findQuorumLoss, isSameEvent, subjectOf, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment, type TimelineState, type Watched } from './moments';
 import { toScene, type NodeInScene, type Scene } from './scene';
 import { compareScenes, type Change } from './changes';
@@ -27,6 +27,8 @@ export class Recorder implements Disposable {
   readonly #comparisons = new SharedReads();
   readonly #startedAt = realTime.now();
   #record: QuorumRecord | undefined;
+  /** Lines of other editors about events that this one has not noticed yet. */
+  #foreign: readonly Line[] = [];
   #isLoaded = false;
   #watched = PAUSED;
 
@@ -45,13 +47,25 @@ export class Recorder implements Disposable {
   }
 
   /** Resolves when the timeline knows that the node is off, or on. Polls alone would miss a state that lasts only seconds. */
-  async notePower(nodeName: string, isOff: boolean): Promise<void> {
+  async notePower(nodeName: string, isOff: boolean, signal: AbortSignal): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      signal.addEventListener('abort', end);
+      if (signal.aborted) end();
+      else this.#learnPower(nodeName, isOff, signal).then(end, end);
+    });
+  }
+
+  async #learnPower(nodeName: string, isOff: boolean, signal: AbortSignal): Promise<void> {
     const isKnown = (): boolean => {
       const node = this.#record?.scene.nodes[nodeName];
       return node === undefined ? this.#record !== undefined : (node.condition === 'off') === isOff;
     };
     if (!isKnown()) await this.#follow();
-    for (let refreshes = 0; refreshes < MAX_REFRESHES && !isKnown(); refreshes++) {
+    for (let refreshes = 0; refreshes < MAX_REFRESHES && !isKnown() && !signal.aborted; refreshes++) {
       await this.parts.deps.observer.refresh(this.clusterId);
       await this.#follow();
     }
@@ -113,15 +127,31 @@ export class Recorder implements Disposable {
     const { quorumAt, ...described } =
       before === undefined
         ? { scene: after, lines: [], quorumAt: undefined }
-        : await describeChanges(run, { before, after, changes, watched });
+        : await describeChanges(run, { before: { ...before, lines: [] }, after, changes, watched });
+    const stored = await files.read(clusterId);
     if (this.#end.signal.aborted) return;
     if (watched === PAUSED) this.#watched = { since: comparedAt, quorumSince: comparedAt };
     else if (quorumAt !== undefined) this.#watched = { ...this.#watched, quorumSince: quorumAt };
-    this.#record = { ...described, comparedAt };
+    this.#record = { ...described, lines: this.#merge(stored?.lines ?? [], described.lines), comparedAt };
     await files.write(clusterId, this.#record);
     parts.changed();
   }
+
+  /** Continues the lines of the file, to which other editors write too. An event that several of them notice is told once. */
+  #merge(stored: readonly Line[], noticed: readonly Line[]): Line[] {
+    const own = this.#record?.lines ?? [];
+    const lines = lastId(stored) < lastId(own) ? own : stored;
+    const foreign = new Set([...this.#foreign, ...lines.filter(({ id }) => id > lastId(own))]);
+    const added = noticed.flatMap((line) => {
+      const twin = [...foreign].find((other) => isSameEvent(line, other));
+      return twin !== undefined && foreign.delete(twin) ? [] : { ...line, id: lastId(lines) + line.id };
+    });
+    this.#foreign = lines.filter(({ id }) => [...foreign].some((other) => other.id === id));
+    return addLines(lines, added);
+  }
 }
+
+const lastId = (lines: readonly Line[]): number => Math.max(0, ...lines.map(({ id }) => id));
 
 type Dated = readonly [Change, Moment];
 
@@ -154,7 +184,7 @@ export async function describeChanges(
   const unseen = await readUnseenLosses(run, changes, state, watched);
   const known = withoutLossesBefore(watched.since, withLosses(scene, unseen));
   const words = { consensus: run.platform.consensus, machine: machineWord(run.journal.data.spec) };
-  const firstId = Math.max(0, ...before.lines.map(({ id }) => id)) + 1;
+  const firstId = lastId(before.lines) + 1;
   const lines = dated.map(([change, noticed], i): Line => {
     const loss = change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined;
     const moment = loss !== undefined && loss.at >= watched.quorumSince ? loss : noticed;

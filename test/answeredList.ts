@@ -15,6 +15,7 @@ export function answeredList(answer: (items: readonly Item[], title: string) => 
     items: [] as readonly Item[],
     selectedItems: [] as readonly Item[],
     onDidChangeValue: on('change'),
+    onDidChangeActive: on('active'),
     onDidAccept: on('accept'),
     onDidHide: on('hide'),
     onDidTriggerButton: on('button'),
@@ -26,8 +27,9 @@ export function answeredList(answer: (items: readonly Item[], title: string) => 
         listeners.get('change')?.(chosen);
         // VS Code puts the shortest label that begins with the text first, and ignores icons.
         const textOf = ({ label }: Item): string => label.replace(/^\$\(\S+\) /, '');
-        const matches = list.items.filter((item) => textOf(item).startsWith(list.value));
+        const matches = list.items.filter((item) => textOf(item).toLowerCase().startsWith(list.value.toLowerCase()));
         [chosen] = matches.sort((a, b) => textOf(a).length - textOf(b).length);
+        chosen ??= list.items.find(({ alwaysShow }) => alwaysShow);
       }
       list.selectedItems = chosen === undefined ? [] : [chosen];
       listeners.get(chosen === undefined ? 'hide' : 'accept')?.('');

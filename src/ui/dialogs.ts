@@ -56,10 +56,15 @@ export function choose(
 /** The item of a list that adds to it. `typed` describes it once it shows the user's text, such as "new app". */
 interface NewItem extends vscode.QuickPickItem {
   readonly typed: string;
+  /** Hides the secret part of the text in the label. */
+  readonly mask?: (text: string) => string;
 }
 
+/** After an Enter on outdated items, the window has had time to show the new ones when this has passed. */
+const RELABEL_MS = 1_000;
+
 /**
- * Like `choose`, but a text that is no item's label takes the place of the `NewItem`. Choosing that item resolves with the text, which
+ * Like `choose`, but a text that is no item's label, in upper or lower case, takes the place of the `NewItem`. Choosing that item resolves with the text, which
  * may be empty. VS Code sorts it before the labels that only contain the text, so Enter takes no other item by mistake.
  */
 export async function chooseOrAdd<T extends vscode.QuickPickItem>(
@@ -69,21 +74,28 @@ export async function chooseOrAdd<T extends vscode.QuickPickItem>(
   const isNew = (item: T | NewItem): item is NewItem => 'typed' in item;
   const box = vscode.window.createQuickPick<T | NewItem>();
   Object.assign(box, { title, placeholder: placeHolder, ignoreFocusOut: true, items });
+  // The window confirms a new label by moving the focus to it. Until then, Enter takes an item that only contains the text.
+  let isOutdated = false;
   try {
     return await new Promise((resolve) => {
       box.onDidChangeValue((value) => {
         const text = value.trim();
-        const isListed = text === '' || items.some(({ label }) => label === text);
+        const isListed = text === '' || items.some(({ label }) => label.toLowerCase() === text.toLowerCase());
+        isOutdated = !isListed;
         // The items keep their places, because VS Code reports a choice by its index.
         box.items = items.map((item) =>
           isListed || !isNew(item)
             ? item
-            : { ...item, label: `$(add) ${text}`, description: item.typed, alwaysShow: true },
+            : { ...item, label: `$(add) ${item.mask?.(text) ?? text}`, description: item.typed, alwaysShow: true },
         );
       });
+      box.onDidChangeActive((active) => (isOutdated &&= !active.some(isNew)));
       box.onDidAccept(() => {
         const [chosen] = box.selectedItems;
-        if (chosen !== undefined) resolve(isNew(chosen) ? box.value.trim() : chosen);
+        if (chosen === undefined) return;
+        if (isNew(chosen)) resolve(box.value.trim());
+        else if (isOutdated) setTimeout(() => (isOutdated = false), RELABEL_MS);
+        else resolve(chosen);
       });
       box.onDidHide(() => resolve(undefined));
       box.show();

@@ -71,7 +71,7 @@ export interface AskOptions<T> extends StepInfo {
   readonly value?: string;
   readonly isPassword?: boolean;
   /** Why the initial text was refused. Shown until it is changed. */
-  readonly problem?: string;
+  readonly problem?: string | undefined;
   /** Parses the text: returns the answer, or the problem with it. */
   readonly read: (text: string) => { readonly value: T } | { readonly problem: string };
 }

@@ -111,7 +111,7 @@ function toDraft(
     place.platform,
   );
   const spec = { ...defaultSpec(given.instances, place), ...chosen, ...given, ...place };
-  const prefix = freePrefix(spec.prefix, takenNames(operator.snapshots(), choices));
+  const prefix = given.prefix ?? freePrefix(spec.prefix, takenNames(operator.snapshots(), choices));
   return { operator, choices, spec: { ...spec, prefix }, ownKey, baseTitle };
 }
 

@@ -43,7 +43,7 @@ export interface Entry {
   isFor(place: Hosting): boolean;
   /** The wizard's defaults, where they differ from the defaults for programs. */
   readonly defaults?: Changes;
-  /** True while an answer without a default is missing. It is then asked for before the list is shown. */
+  /** True while an answer without a default is missing, or the given one is taken. It is then asked for before the list is shown. */
   isMissing?(draft: Draft): boolean;
   describe(draft: Draft): string;
   ask(draft: Draft, info: StepInfo): Promise<Outcome<Changes>>;
@@ -55,25 +55,30 @@ export const toChanges = <T>(outcome: Outcome<T>, change: (value: T) => Changes)
 
 const sizeOf = ({ choices, spec }: Draft) => choices.sizes.find(({ slug }) => slug === spec.sizeSlug);
 
+function nameProblem({ operator, choices }: Draft, prefix: string): string | undefined {
+  const [invalid] = checkPrefix({ prefix });
+  if (invalid !== undefined) return invalid.message;
+  const free = freePrefix(prefix, takenNames(operator.snapshots(), choices));
+  return free === prefix ? undefined : `Nodes named ${prefix}-… already exist. "${free}" is available.`;
+}
+
 const NAME: Entry = {
   label: 'Name',
   icon: 'edit',
   isFor: () => true,
+  isMissing: (draft) => nameProblem(draft, draft.spec.prefix) !== undefined,
   describe: ({ spec }) => spec.prefix,
-  ask: ({ operator, choices, spec }, info) =>
+  ask: (draft, info) =>
     ask<Changes>({
       ...info,
-      value: spec.prefix,
+      value: draft.spec.prefix,
+      problem: nameProblem(draft, draft.spec.prefix),
       prompt: 'Nodes are named after the cluster: deis-1 to deis-5, for example.',
       placeholder: 'deis',
       read: (text) => {
         const prefix = text.trim();
-        const [invalid] = checkPrefix({ prefix });
-        if (invalid !== undefined) return { problem: invalid.message };
-        const free = freePrefix(prefix, takenNames(operator.snapshots(), choices));
-        return free === prefix
-          ? { value: { prefix } }
-          : { problem: `Nodes named ${prefix}-… already exist. "${free}" is available.` };
+        const problem = nameProblem(draft, prefix);
+        return problem === undefined ? { value: { prefix } } : { problem };
       },
     }),
 };

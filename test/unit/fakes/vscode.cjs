@@ -64,6 +64,7 @@ module.exports = {
   ThemeIcon: Object,
   ExtensionMode: { Test: 3 },
   ProgressLocation: {},
+  QuickInputButtons: {},
   QuickPickItemKind: { Separator: -1 },
   commands: { executeCommand: async () => undefined },
   env: { openExternal: async () => true, clipboard: { writeText: async () => undefined } },

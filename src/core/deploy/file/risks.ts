@@ -48,7 +48,8 @@ const storesIn = (text: string): string =>
 
 /** Whether the app would leave its data behind with the variable `after`. Another form of the same store's address does not count. */
 export function replacesAddress(name: string, before: string, after = ''): boolean {
-  if (refersToStore(before)) return storesIn(before) !== storesIn(after);
+  // Without a reference, the app keeps its store and the variable that the cluster sets.
+  if (refersToStore(before)) return after !== '' && storesIn(before) !== storesIn(after);
   const address = addressIn(name, before);
   return address !== undefined && address !== addressIn(name, after);
 }

@@ -14,6 +14,11 @@ import type { Stream } from '../stream';
 import type { Changes } from '../system/timing';
 import type { TrafficStore } from '../traffic/trafficStore';
 import type { ApplySchema } from './sql/schemaOptions';
+import type { RuleCode } from '../../core/model/gate';
+import type { Finding, Proposal } from './proposal';
+
+/** A rule of the gate. It changes nothing, and knows neither the entrance nor the consent. */
+export type Rule = (agent: Agent, proposal: Proposal, signal: AbortSignal) => Promise<Finding[]> | Finding[];
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
 export interface Agent {
@@ -32,6 +37,8 @@ export interface Agent {
   readonly builder: Builder;
   /** Applies a project's SQL files, whole or not at all. */
   readonly applySchema: ApplySchema;
+  /** They look at files and databases, whose code depends on that for apps. So they are handed in. */
+  readonly rules: Readonly<Record<RuleCode, Rule>>;
   /** What this node reports about its copy of the database. */
   readonly database: CopyReport;
   /** The same for Redis, once an app has one. */

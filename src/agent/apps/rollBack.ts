@@ -1,7 +1,7 @@
 import { recordForRollBack, settingsForRollBack } from '../../core/deploy/file/changes';
 import { liveValue } from '../../core/deploy/file/fields';
 import { isOwnValue } from '../../core/deploy/file/owner';
-import { describeKept } from '../../core/model/apps/rollBack';
+import { describeKept } from '../../core/model/deploys/rollBack';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
 import { type AppRecord, readApp, settingsOf } from '../cluster/appRecord';

@@ -23,7 +23,6 @@ export type WrittenData = v.InferOutput<typeof WrittenData>;
 
 /** The files of one process that have none of the known formats. */
 const OtherFiles = v.object({ type: v.string(), workDir: v.string(), files: v.array(v.string()) });
-export type OtherFiles = v.InferOutput<typeof OtherFiles>;
 
 /** A node's answer. Each `unchecked` is a reason why there may be more data. Only a request for `OtherFiles` gets them. */
 export const NodeData = v.array(v.union([WrittenData, OtherFiles, v.object({ unchecked: v.string() })]));

@@ -41,7 +41,7 @@ import { SessionGuard } from '../nodes/sessionGuard';
 import { mirrorConfigs } from '../nodes/stateCopy';
 import { publishVersion } from '../cluster/versions';
 import { HealthWatch } from '../health/healthWatch';
-import { serveHolds } from '../health/homePage';
+import { serveHolds } from '../apps/changes/homePageHolds';
 import { Incidents } from '../cluster/incidents';
 import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
@@ -58,6 +58,7 @@ import { readUpdateFailure } from '../upkeep/upkeepStatus';
 import { TrafficStore } from '../traffic/trafficStore';
 import { reportIfUnexpected } from '../system/unexpected';
 import { applySchema } from '../database/dumps/applySchema';
+import { RULES } from '../gate/rules';
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
 export async function serve(address: string, user: string): Promise<void> {
@@ -101,6 +102,7 @@ export async function serve(address: string, user: string): Promise<void> {
     images,
     builder,
     applySchema,
+    rules: RULES,
     changes,
     waitingPushes: new Set(),
     news,

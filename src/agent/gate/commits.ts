@@ -9,7 +9,8 @@ import {
 } from '../../core/model/deploys/commit';
 import { expectedCommits, runningCommit } from '../apps/releases/pushedCommits';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
-import type { Finding, Rule } from './rule';
+import type { Finding } from '../apps/proposal';
+import type { Rule } from '../apps/agent';
 
 /** A commit that was deployed from a folder may have been amended or squashed into a newer one since, so that it can't be pulled. */
 const canBePulled = ({ head }: History, commit: ReleasedCommit): boolean =>

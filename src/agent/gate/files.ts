@@ -4,7 +4,8 @@ import { joinNames } from '../../core/model/format';
 import { serviceTargets } from '../apps/containers/services';
 import { scanFiles } from '../checks/scanFiles';
 import { dismissWarning, roomForDismissals } from '../checks/warnings';
-import type { Finding, Proposal, Rule } from './rule';
+import type { Finding, Proposal } from '../apps/proposal';
+import type { Rule } from '../apps/agent';
 
 const MAX_FACTS = 1_000;
 

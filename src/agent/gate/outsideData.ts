@@ -4,7 +4,7 @@ import { replacesAddress } from '../../core/deploy/file/risks';
 import { variableOf } from '../../core/model/data/databaseNames';
 import { joinNames } from '../../core/model/format';
 import { urlsOf } from '../cluster/databaseLinks';
-import type { Rule } from './rule';
+import type { Rule } from '../apps/agent';
 
 /** A rollback is never refused for its variables. Add Database and Add Redis have a consent of their own, `replace`. */
 export const leavesData: Rule = (_, { what, old, data }) => {

@@ -10,7 +10,8 @@ import { readRows } from '../database/sql';
 import { findKept } from '../restore/database/keptData';
 import { readReport } from '../restore/database/loadReport';
 import { fallBackTo } from '../system/unexpected';
-import type { Proposal, Rule } from './rule';
+import type { Proposal } from '../apps/proposal';
+import type { Rule } from '../apps/agent';
 
 /** An empty database gets `init`, and any other only the files that the deploy has chosen. */
 async function findInDeploy({ old, data, deploy }: Proposal): Promise<string[]> {

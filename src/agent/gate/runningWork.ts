@@ -1,14 +1,13 @@
 /** Workers and jobs act on restored rows as if they were new. A staging copy would send production's mail. */
 import { runningScale } from '../../core/model/apps/modes';
 import { joinNames } from '../../core/model/format';
-import type { Agent } from '../apps/agent';
+import type { Agent, Rule } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
 import type { AppRecord } from '../cluster/appRecord';
 import { readReported } from '../cluster/peers';
 import { readRelease } from '../cluster/releaseRecord';
 import { readState, type State } from '../cluster/state';
 import { describeJobs } from '../jobs/definitions/describeJobs';
-import type { Rule } from './rule';
 
 async function describeWork({ peers }: Agent, state: State, app: AppRecord): Promise<string[]> {
   const jobs = describeJobs(state, app, Date.now());

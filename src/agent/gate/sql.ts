@@ -4,14 +4,14 @@ import { APP_FILE } from '../../core/model/apps/appFile';
 import { describeEntries, SQL_DOUBTS } from '../../core/model/deploys/sqlNotes';
 import { listSqlFiles, textsOf, type SqlFileHash, type Tables } from '../../core/model/deploys/tables';
 import { joinNames } from '../../core/model/format';
-import type { Agent } from '../apps/agent';
+import type { Agent, Rule } from '../apps/agent';
 import { hasOnlyEmptyDatabases } from '../apps/sql/emptyDatabase';
 import { findGaps, findGapsSinceRelease, withDismissed, type Gaps, type Judged } from '../apps/sql/gaps';
 import { connectToOwn, dismissSqlFiles } from '../apps/sql/laterSql';
 import { readSqlRecord } from '../apps/sql/sqlRecord';
 import { updateApp } from '../cluster/appRecord';
 import { fallBackTo } from '../system/unexpected';
-import type { Finding, Proposal, Rule } from './rule';
+import type { Finding, Proposal } from '../apps/proposal';
 
 const MAX_NAMED = 20;
 

@@ -2,12 +2,11 @@
  * The health check of a web process. Docker runs it, and Swarm lets a process replace its predecessor once it has passed. Swarm would
  * also kill all processes at once when their database is down, so Docker never calls one unhealthy: `HealthWatch` decides.
  */
-import { INTERNAL_ROUTER } from '../../protocol/router';
+import { HOLD_PATH, INTERNAL_ROUTER } from '../../protocol/router';
 import { LIMITS } from '../../protocol/rules';
 import type { Build } from '../cluster/releaseRecord';
 import { BUSYBOX, NANOSECONDS as SECONDS, inspectContainer, KILLED } from '../docker/containers';
 import type { Image } from '../docker/images';
-import { HOLD_PATH } from '../router/holdRules';
 
 export type Check = NonNullable<Build['check']>;
 

@@ -22,7 +22,7 @@ import { every, SECOND } from '../system/timing';
 import type { Agent } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
 import { requireOpenPaths } from './requireOpenPaths';
-import { gate } from '../gate/gate';
+import { gate } from '../apps/changes/gate';
 import { waitForResumed, warnOfPaused } from './resumedWorkers';
 
 /** None of these looks like another. */

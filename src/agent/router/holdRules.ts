@@ -1,7 +1,7 @@
 /** A container can reach nothing on its node but the router, so the router passes the question of a health check on to the agent. */
+import { HOLD_PATH } from '../../protocol/router';
 import { RUN_FOLDER } from '../system/files';
 
-export const HOLD_PATH = '/deis-hold/';
 export const HOLD_SOCKET = `${RUN_FOLDER}/holds.sock`;
 
 /** It must come first: HAProxy reads no further rule after one that names a backend which does not exist. */

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { UNDO_HOURS } from '../../core/model/data/restore';
-import { refuseAhead } from '../gate/gate';
+import { refuseAhead } from '../apps/changes/gate';
 import { GATE_NEED } from '../../protocol/gate';
 import { AgentError } from '../errors';
 import type { PipedRestore } from '../restore/database/fromPipe';

@@ -17,7 +17,7 @@ import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/apps/jobs';
-import type { RollBackOptions } from '../model/apps/rollBack';
+import type { RollBackOptions } from '../model/deploys/rollBack';
 import type { ConfigOptions } from '../model/deploys/releaseCommands';
 import type { LogFilter, FoundLines } from '../model/apps/traffic';
 

@@ -122,13 +122,17 @@ export class UserApprover implements Approver {
     const planned = this.#copies.get(app);
     this.#copies.delete(app);
     let into = keys.every((key) => planned?.keys.includes(key)) ? planned?.into : undefined;
-    const [copy, erase, dismiss] = [`Copy and ${this.verb}…`, `Erase and ${this.verb}`, 'Never Ask for These'];
+    const copy = `Copy and ${this.verb}…`;
+    const erase = `Erase and ${this.verb}`;
+    const dismiss = 'Never Ask for These';
     const detail = `${text} You can copy the data to this computer first.`;
     while (into === undefined || !(await copyData(found, into))) {
       const chosen = await showWarning(
         `Erase the data that ${app} has written on ${this.where.cluster.name}?`,
         { modal: true, detail },
-        ...[copy, erase, ...(token === undefined ? [] : [dismiss])],
+        copy,
+        erase,
+        ...(token === undefined ? [] : [dismiss]),
       );
       if (chosen === undefined) throw cancelled();
       if (chosen === dismiss) return void this.#dismissed.push(token ?? '');

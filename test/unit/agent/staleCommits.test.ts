@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases/releases';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { staleCommit } from '../../../src/agent/gate/commits';
-import type { Finding } from '../../../src/agent/gate/rule';
+import type { Finding } from '../../../src/agent/apps/proposal';
 import { refuseOvertaken } from '../../../src/agent/git/overtakenPush';
 
 const A = 'a'.repeat(40);

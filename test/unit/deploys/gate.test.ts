@@ -13,7 +13,8 @@ import { replacesAddress } from '../../../src/core/deploy/file/risks';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
 const fileWith = (env: object) => ({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env } } }) });
-const [OLD, NEW] = ['mysql://seller:secret@old.example/orders', 'mysql://seller:secret@new.example/orders'];
+const OLD = 'mysql://seller:secret@old.example/orders';
+const NEW = 'mysql://seller:secret@new.example/orders';
 
 /** The app runs the code `old`, and the folder has the code `new`. */
 async function openShop(t: TestContext) {
@@ -37,7 +38,7 @@ async function addTables({ computer }: Shop, init: object = { sql: ['migrations/
 const withUsers = (more: string) => ({ 'migrations/001_users.sql': `${Object.values(USERS).join()} ${more}` });
 
 interface Case {
-  readonly arrange: (shop: Shop) => Promise<unknown> | void;
+  readonly arrange: (shop: Shop) => unknown;
   readonly cause: RegExp;
   /** The editor's button. */
   readonly button: string;

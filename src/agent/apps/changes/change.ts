@@ -34,8 +34,8 @@ import { createTables, namingAppliedSql } from '../sql/createTables';
 import { hashesAfter } from '../sql/gaps';
 import type { Tables } from '../../../core/model/deploys/tables';
 import { hideUnstoredValues } from '../values/hideOutput';
-import { gate, type Pass } from '../../gate/gate';
-import type { Proposal } from '../../gate/rule';
+import { gate, type Pass } from './gate';
+import type { Proposal } from '../proposal';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -172,14 +172,16 @@ export async function changeApp(
 const withRevisedStop = (data: ReleaseData): ReleaseData =>
   data.build === undefined ? data : { ...data, build: { ...data.build, hasRevisedStop: true } };
 
-export const applyChange = (
+/** The pass is only a proof for the compiler. */
+export const applyChange: (
   agent: Agent,
   stream: Stream,
   request: Request,
   change: Change,
   wanted: Wanted,
-  _pass: Pass,
-) => namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
+  pass: Pass,
+) => Promise<AppRecord> = (agent, stream, request, change, wanted) =>
+  namingAppliedSql((onApplied) => carryOut(agent, stream, request, change, wanted, onApplied));
 
 async function carryOut(
   agent: Agent,

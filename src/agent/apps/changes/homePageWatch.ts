@@ -7,7 +7,7 @@ import { lacksConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isGoodAnswer } from '../../../core/deploy/release/deployNotes';
 import type { AppRecord } from '../../cluster/appRecord';
 import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
-import { askHomePage, parseHold } from '../../health/homePage';
+import { askHomePage, parseHold } from './homePageHolds';
 import type { Stream } from '../../stream';
 import { now, SECOND } from '../../system/timing';
 import type { Agent } from '../agent';

@@ -19,8 +19,8 @@ import { joinNames } from '../../../core/model/format';
 import type { AppChanges } from '../../../core/ports/apps';
 import { asIfChanged } from '../changes/appChanges';
 import { withValues } from '../values/databaseValues';
-import { refuseAhead } from '../../gate/gate';
-import { proposeDeploy } from '../../gate/proposals';
+import { refuseAhead } from '../changes/gate';
+import { proposeDeploy } from '../changes/proposals';
 
 interface Push {
   /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */

@@ -20,8 +20,8 @@ import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
 import { checkSettings } from '../settings';
 import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
-import { gate } from '../../gate/gate';
-import { proposeDeploy } from '../../gate/proposals';
+import { gate } from '../changes/gate';
+import { proposeDeploy } from '../changes/proposals';
 
 /** The user may take long to answer a question between the builds and the release. */
 const KEPT_MS = 6 * HOUR;

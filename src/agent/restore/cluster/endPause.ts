@@ -8,8 +8,8 @@ import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readState } from '../../cluster/state';
 import { createRecord } from '../../cluster/recordStore';
 import type { Stream } from '../../stream';
-import { gate, refuseAhead } from '../../gate/gate';
-import type { Proposal } from '../../gate/rule';
+import { gate, refuseAhead } from '../../apps/changes/gate';
+import type { Proposal } from '../../apps/proposal';
 import { emptyRedis } from './restoreRedis';
 
 function withoutPause(old: AppRecord): AppRecord {

@@ -18,6 +18,7 @@ import { HEALTH_PATH, PORTS } from '../../../../src/protocol';
 import { FakeEngine, FakeSwarm, Refusal, refuse, type Call } from './fakeDocker';
 import { FakeRegistry } from './fakeRegistry';
 import { FakeSystem, type Machine } from './fakeSystem';
+import { RULES } from '../../../../src/agent/gate/rules';
 
 export const BUILD: Build = { tag: 'a', port: 80, stopSignal: '', commands: { web: null } };
 
@@ -74,6 +75,7 @@ export class FakeNode implements Machine {
     this.agent = {
       ...parts,
       changes: new Set(),
+      rules: RULES,
       waitingPushes: new Set(),
       database: {},
       alerts: { coversQuorum: false },

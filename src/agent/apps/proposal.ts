@@ -1,8 +1,7 @@
 /** What a rule of the gate judges, and what it answers. */
 import type { DeployedCommit } from '../../core/model/deploys/commit';
 import type { Tables } from '../../core/model/deploys/tables';
-import type { Agent } from '../apps/agent';
-import type { ChangeKind } from '../apps/releases/changeKind';
+import type { ChangeKind } from './releases/changeKind';
 import type { AppRecord } from '../cluster/appRecord';
 import type { Build, ReleaseData } from '../cluster/releaseRecord';
 
@@ -48,6 +47,3 @@ export interface Finding {
   /** Stores that these facts never stop a change again. Absent: they can't be dismissed. */
   readonly dismiss?: () => Promise<unknown>;
 }
-
-/** It changes nothing, and knows neither the entrance nor the consent. */
-export type Rule = (agent: Agent, proposal: Proposal, signal: AbortSignal) => Promise<Finding[]> | Finding[];

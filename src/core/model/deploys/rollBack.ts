@@ -1,5 +1,5 @@
 /** What the entrances share about a rollback's environment variables. */
-import type { ReleaseOptions } from '../deploys/releaseCommands';
+import type { ReleaseOptions } from './releaseCommands';
 import { joinNames } from '../format';
 
 export interface RollBackOptions extends ReleaseOptions {

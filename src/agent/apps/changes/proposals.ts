@@ -1,16 +1,16 @@
 /** The proposals that are judged before the change itself is known in full. */
-import type { Input, Result } from '../../protocol';
-import type { Agent } from '../apps/agent';
-import { withChanges, type Changes } from '../apps/changes/appChanges';
-import type { ChangeKind } from '../apps/releases/changeKind';
-import { withRestart } from '../apps/releases/releases';
-import { withValues } from '../apps/values/databaseValues';
-import { newAppRecord, readApp, type AppRecord } from '../cluster/appRecord';
-import { readRelease, type ReleaseData } from '../cluster/releaseRecord';
-import { hasCode } from '../errors';
-import type { Stream } from '../stream';
+import type { Input, Result } from '../../../protocol';
+import type { Agent } from '../agent';
+import { withChanges, type Changes } from './appChanges';
+import type { ChangeKind } from '../releases/changeKind';
+import { withRestart } from '../releases/releases';
+import { withValues } from '../values/databaseValues';
+import { newAppRecord, readApp, type AppRecord } from '../../cluster/appRecord';
+import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
+import { hasCode } from '../../errors';
+import type { Stream } from '../../stream';
 import { judge } from './gate';
-import type { Proposal } from './rule';
+import type { Proposal } from '../proposal';
 
 /** A change that replaces all processes of the app. */
 export const proposeRestart = (what: ChangeKind, old: AppRecord): Proposal => ({

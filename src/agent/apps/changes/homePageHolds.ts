@@ -6,16 +6,17 @@
 import { once } from 'node:events';
 import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { VISIT_SECONDS } from '../../core/deploy/release/deployNotes';
-import { PROBE_AGENT } from '../../core/model/apps/traffic';
-import type { Container } from '../../protocol';
-import type { Agent } from '../apps/agent';
-import { LABEL, listContainers } from '../docker/containers';
-import { HOLD_PATH, HOLD_SOCKET } from '../router/holdRules';
-import { open } from '../system/http';
-import { mustRun } from '../system/program';
-import { Changes, now, SECOND } from '../system/timing';
-import { reportIfUnexpected } from '../system/unexpected';
+import { VISIT_SECONDS } from '../../../core/deploy/release/deployNotes';
+import { PROBE_AGENT } from '../../../core/model/apps/traffic';
+import type { Container } from '../../../protocol';
+import type { Agent } from '../agent';
+import { LABEL, listContainers } from '../../docker/containers';
+import { HOLD_PATH } from '../../../protocol/router';
+import { HOLD_SOCKET } from '../../router/holdRules';
+import { open } from '../../system/http';
+import { mustRun } from '../../system/program';
+import { Changes, now, SECOND } from '../../system/timing';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 /** An app's own maintenance page has status 503. */
 const BROKEN_STATUSES: readonly (number | undefined)[] = [500, 502, 504];

@@ -1,4 +1,4 @@
-/** The one check of every change that a user makes to an app. The cluster's own healing never comes here. */
+/** The one check of every change that a user makes to an app. The cluster's own healing never comes here. The rules are in `agent/gate`. */
 import { createHmac } from 'node:crypto';
 import {
   NO_CONSENT,
@@ -7,28 +7,11 @@ import {
   type Refusal,
   type RuleCode,
   type Verdict,
-} from '../../core/model/gate';
-import type { Agent } from '../apps/agent';
-import { Refused } from '../errors';
-import type { Stream } from '../stream';
-import { staleCommit } from './commits';
-import { erasesFiles } from './files';
-import { leavesData } from './outsideData';
-import type { Finding, Proposal, Rule } from './rule';
-import { rowSecurity } from './rowSecurity';
-import { workRuns } from './runningWork';
-import { newSteps, openSql, unfinishedInit } from './sql';
-
-const RULES: Readonly<Record<RuleCode, Rule>> = {
-  erasesFiles,
-  leavesData,
-  staleCommit,
-  workRuns,
-  newSteps,
-  openSql,
-  unfinishedInit,
-  rowSecurity,
-};
+} from '../../../core/model/gate';
+import type { Agent } from '../agent';
+import { Refused } from '../../errors';
+import type { Stream } from '../../stream';
+import type { Finding, Proposal } from '../proposal';
 
 type Sender = Pick<Stream, 'signal' | 'send' | 'consent'>;
 
@@ -50,7 +33,7 @@ async function weigh(agent: Agent, { signal, consent = NO_CONSENT }: Sender, pro
   const found = await Promise.all(
     proposals.flatMap((proposal) =>
       RULE_CODES.map(async (code) =>
-        (await RULES[code](agent, proposal, signal)).map((finding) => ({
+        (await agent.rules[code](agent, proposal, signal)).map((finding) => ({
           refusal: asRefusal(agent, code, proposal.old.name, finding),
           dismiss: finding.dismiss,
         })),

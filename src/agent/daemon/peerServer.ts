@@ -7,7 +7,7 @@ import { LogQuery, sendOwnLogs } from '../apps/logs/ownLogs';
 import { sendOwnData } from '../checks/copyData';
 import { ReleaseQuery, selectProcesses } from '../checks/processes';
 import { findOwnData } from '../checks/writtenData';
-import { hasOwnRefusal, RefusalQuery } from '../database/apps/refusals';
+import { hasOwnRefusal, RefusalQuery } from '../apps/changes/refusedConnections';
 import { readServedRevision } from '../git/keys';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';

@@ -1,19 +1,15 @@
 /** A release that is made during a pause starts no worker, so only the end of the pause shows whether they work. */
 import { CAUSE_LINES, LastLines } from '../../core/deploy/diagnosis/lastLines';
-import { joinNames } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import { countReady, explainEnd, watchFailures } from '../apps/changes/rollOut';
 import { SecondTries } from '../apps/containers/secondTries';
 import { applyService, listServices, listTasks, serviceTargets } from '../apps/containers/services';
 import { readLastLines } from '../apps/logs/logs';
-import { appsOfSite } from '../apps/releases/keptPlans';
 import { hideInError, printerOf } from '../apps/values/hideOutput';
 import { readApp, type AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
-import type { State } from '../cluster/state';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
-import { jobsOf } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';
 import { every, MINUTE } from '../system/timing';
 
@@ -57,19 +53,4 @@ export async function waitForResumed(agent: Agent, stream: Stream, name: string)
       throw await failure(agent, app, `Only ${ready} of ${total} have started within ${START_MINUTES} minutes.`);
   }
   return undefined;
-}
-
-/** Names the apps of a site whose own pause keeps work from running. An app that joins a paused site has one that nobody asked for. */
-export function warnOfPaused(state: Pick<State, 'apps'>, names: readonly string[]): string[] {
-  const site = names.flatMap((name) => appsOfSite(state, name));
-  const hasWork = (each: AppRecord): boolean =>
-    jobsOf(each).length > 0 || Object.entries(each.scale).some(([type, count]) => type !== 'web' && count > 0);
-  const paused = state.apps
-    .filter((each) => site.includes(each.name) && each.modes?.areJobsOff === true && hasWork(each))
-    .map(({ name }) => name);
-  return paused.length === 0
-    ? []
-    : [
-        `The scheduled jobs and workers of ${joinNames(paused, Infinity)} stay paused. To start them, turn them on in App Settings, or run: ${paused.map((name) => `deis jobs:on -a ${name}`).join(' && ')}`,
-      ];
 }

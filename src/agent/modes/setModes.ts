@@ -23,7 +23,8 @@ import type { Agent } from '../apps/agent';
 import { appsOfSite } from '../apps/releases/keptPlans';
 import { requireOpenPaths } from './requireOpenPaths';
 import { gate } from '../apps/changes/gate';
-import { waitForResumed, warnOfPaused } from './resumedWorkers';
+import { warnOfPaused } from '../apps/deploys/pausedApps';
+import { waitForResumed } from './resumedWorkers';
 
 /** None of these looks like another. */
 const CHARACTERS = 'abcdefghjkmnpqrstuvwxyz23456789';

@@ -5,7 +5,7 @@ import { lacksConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import type { Incident } from '../../../protocol';
 import type { AppRecord } from '../../cluster/appRecord';
 import { readReported } from '../../cluster/peers';
-import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
+import { hasDatabaseRefused, rolesOf } from './refusedConnections';
 import { Durations } from '../../system/timing';
 import type { Agent } from '../agent';
 import type { ServiceTarget } from '../containers/serviceSpec';

@@ -6,7 +6,7 @@ import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import { lacksConnection, lacksOwnConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isAboutData } from '../../../core/model/apps/checks';
 import type { AppRecord } from '../../cluster/appRecord';
-import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
+import { hasDatabaseRefused, rolesOf } from './refusedConnections';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
 import { now } from '../../system/timing';

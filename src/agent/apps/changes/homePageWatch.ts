@@ -1,12 +1,12 @@
 /**
- * The nodes hold back the new web processes whose home page fails (`health/homePage.ts`). This decides whether that is the release's fault.
+ * The nodes hold back the new web processes whose home page fails (`homePageHolds.ts`). This decides whether that is the release's fault.
  * If it may not be, the change goes on without the check.
  */
 import { CAUSE_LINES } from '../../../core/deploy/diagnosis/lastLines';
 import { lacksConnection } from '../../../core/deploy/diagnosis/serviceRules';
 import { isGoodAnswer } from '../../../core/deploy/release/deployNotes';
 import type { AppRecord } from '../../cluster/appRecord';
-import { hasDatabaseRefused, rolesOf } from '../../database/apps/refusals';
+import { hasDatabaseRefused, rolesOf } from './refusedConnections';
 import { askHomePage, parseHold } from './homePageHolds';
 import type { Stream } from '../../stream';
 import { now, SECOND } from '../../system/timing';

@@ -1,11 +1,11 @@
 /** A push builds and releases one app under one lock. */
 import type { ArchiveInput } from '../../../protocol';
-import { warnOfMissingBackups } from '../../backups/missingBackups';
+import { warnOfMissingBackups } from './missingBackups';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { AgentError } from '../../errors';
 import { announceJob, jobsOf, warnOfLostJobs } from '../../jobs/definitions/describeJobs';
-import { warnOfPaused } from '../../modes/resumedWorkers';
+import { warnOfPaused } from './pausedApps';
 import type { Stream } from '../../stream';
 import type { Agent } from '../agent';
 import { buildRelease } from './buildRelease';

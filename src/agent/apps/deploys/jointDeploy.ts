@@ -1,7 +1,7 @@
 /** The apps of a folder are built one by one, and released only when all builds have passed. Their new values wait for that too. */
 import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
-import { warnOfMissingBackups } from '../../backups/missingBackups';
+import { warnOfMissingBackups } from './missingBackups';
 import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import { readRelease, storeRelease, type Build } from '../../cluster/releaseRecord';
 import { patiently } from '../../docker/api';

@@ -1,10 +1,10 @@
-import type { Agent } from '../apps/agent';
-import { askDatabase, connectionOf } from '../apps/sql/emptyDatabase';
-import type { AppRecord } from '../cluster/appRecord';
-import { urlsOf } from '../cluster/databaseLinks';
-import { readNodeKind } from '../limits/budget';
-import type { Stream } from '../stream';
-import { fallBackTo } from '../system/unexpected';
+import type { Agent } from '../agent';
+import { askDatabase, connectionOf } from '../sql/emptyDatabase';
+import type { AppRecord } from '../../cluster/appRecord';
+import { urlsOf } from '../../cluster/databaseLinks';
+import { readNodeKind } from '../../limits/budget';
+import type { Stream } from '../../stream';
+import { fallBackTo } from '../../system/unexpected';
 
 /** A table gets its first page with its first row. The statistics would not do, because a failover resets them. */
 const HAS_ROWS = `SET lock_timeout = '1s'; SELECT EXISTS (SELECT FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace

@@ -1,7 +1,7 @@
 /** Whether PostgreSQL has refused a connection because its login had too many. Only its log records that, and an app may print nothing. */
 import * as v from 'valibot';
 import { DATABASE_UNITS } from '../../../protocol/database/server';
-import type { Agent } from '../../apps/agent';
+import type { Agent } from '../agent';
 import { urlsOf, type Linked } from '../../cluster/databaseLinks';
 import { askPeer } from '../../cluster/peers';
 import { readJson } from '../../system/http';

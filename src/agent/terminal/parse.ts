@@ -167,6 +167,9 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
   }
 }
 
+const hasOption = (flags: Flags, name: FlagName): boolean =>
+  flags.has(name) || (flags.has('--force') && (name === '--erase-data' || name === '--replace-address'));
+
 export type ParsedRequest = v.InferInput<typeof TerminalRequest>;
 export type Parsed = { readonly help: readonly string[] } | { readonly request: ParsedRequest };
 
@@ -187,7 +190,9 @@ export function parseCommandLine(line: string, fingerprint: string): Parsed {
     app: flags.get('--app'),
     json: flags.has('--json'),
     follow: flags.has('--follow'),
-    consent: consentOf('terminal', (option) => flags.has(`--${option}` as FlagName), [flags.get('--dismiss') ?? '']),
+    consent: consentOf('terminal', (option) => hasOption(flags, `--${option}` as FlagName), [
+      flags.get('--dismiss') ?? '',
+    ]),
     skipReleaseCommand: flags.has('--skip-release-command'),
     ...readOperands(name, flags, operands),
   };

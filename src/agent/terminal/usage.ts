@@ -13,7 +13,9 @@ export const FLAGS = {
   '--since': { value: 'TIME', effect: 'Only lines after a time such as 30m, 1h, 2d or 2026-03-14T02:10:00Z.' },
   '--follow': { short: '-f', effect: `Goes on with new lines, for at most ${TERMINAL_LIMITS.minutes} minutes.` },
   '--skip-release-command': { effect: "Does not run the app's release command." },
-  '--force': { effect: "Also erases data on the processes' disks, or replaces a database or its address." },
+  '--erase-data': { effect: "Also erases data on the processes' disks." },
+  '--replace-address': { effect: 'Also replaces or removes the address of a database.' },
+  '--force': { effect: 'Erases data and replaces a database or its address, and skips the check of the home page.' },
   '--dismiss': {
     value: 'TOKEN',
     effect: 'The folders that a refusal has named with this token never stop a change again.',
@@ -40,8 +42,9 @@ interface Usage {
 }
 
 /** Those of a command that may stop processes. */
-const ERASING = ['--force', '--dismiss'] as const;
+const ERASING = ['--erase-data', '--dismiss', '--force'] as const;
 const OF_RELEASE = ['--app', '--skip-release-command', ...ERASING] as const;
+const OF_VARIABLES = [...OF_RELEASE, '--replace-address'] as const;
 
 export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   help: { example: '[COMMAND]', summary: 'Lists the commands, or explains one.', flags: [] },
@@ -77,10 +80,10 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   'config:set': {
     example: '-a APP < values.env',
     summary: 'Sets the values on standard input, in the form of an .env file.',
-    flags: OF_RELEASE,
+    flags: OF_VARIABLES,
     note: 'Other values stay as they are. If a value changes, a new release starts.',
   },
-  'config:unset': { example: '-a APP NAME', summary: 'Removes the named values.', flags: OF_RELEASE },
+  'config:unset': { example: '-a APP NAME', summary: 'Removes the named values.', flags: OF_VARIABLES },
   'config:export': {
     example: '-a APP > values.env',
     summary: 'Prints the values with their secrets, in the form that config:set reads.',

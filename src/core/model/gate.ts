@@ -83,12 +83,12 @@ const WORDINGS: Readonly<Record<RuleCode, Wording>> = {
   erasesFiles: {
     instead: 'To keep those files, make this change in VS Code, which can copy them first.',
     goal: 'erase them this time',
-    options: { api: 'eraseData', push: 'erase-data', terminal: 'force' },
+    options: { api: 'eraseData', push: 'erase-data', terminal: 'erase-data' },
   },
   leavesData: {
     instead: 'The app would leave that data behind.',
     goal: 'replace the address',
-    options: { api: 'replaceAddress', push: 'replace-address', terminal: 'force' },
+    options: { api: 'replaceAddress', push: 'replace-address', terminal: 'replace-address' },
   },
   staleCommit: {
     instead: 'Pull that commit from your shared repository, then try again.',

@@ -37,7 +37,7 @@ describe('The rule for files', () => {
     const { answer, refusalOf, deis } = await openShop(t);
     await answer({ garbled: true });
     const refusal = await refusalOf('ps:restart');
-    assert.match(refusal, /could not be checked on .*Try again.*--force/);
+    assert.match(refusal, /could not be checked on .*Try again.*--erase-data/);
     assert.doesNotMatch(refusal, /--dismiss/);
     await answer({ unchecked: 'it has written too many files' });
     const { code, stderr } = await deis('ps:restart');

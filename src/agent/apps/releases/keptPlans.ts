@@ -1,6 +1,4 @@
 /** A folder's plan is in the record of its own app, and also covers the folder's other apps. */
-import { fallBackTo } from '../../system/unexpected';
-import { hasOnlyEmptyDatabases } from '../sql/emptyDatabase';
 import { isSqlName } from '../../../core/deploy/sql/migrations';
 import { type PlannedApp, plannedApp } from '../../../core/model/deploys/keptPlan';
 import type { StoredPlan } from '../../../core/model/deploys/storedPlan';
@@ -32,13 +30,11 @@ export const appsOfSite = (state: Pick<State, 'apps'>, app: string): string[] =>
 
 export const hasSqlFiles = ({ tableHashes = {} }: AppRecord): boolean => Object.keys(tableHashes).some(isSqlName);
 
-export async function readPlan(_agent: Agent, app: string, checksData = false): Promise<Result<'readPlan'>> {
+export async function readPlan(_agent: Agent, app: string): Promise<Result<'readPlan'>> {
   const state = await readState();
   const record = state.apps.find(({ name }) => name === app);
-  const data = await readRelease(record?.releases[0]);
-  const { build } = data;
+  const { build } = await readRelease(record?.releases[0]);
   return {
-    ...(checksData && record && { hasNoData: await hasOnlyEmptyDatabases(record, data).catch(fallBackTo(false)) }),
     plan: findPlan(state, app),
     builtOn: record?.builtOn,
     origin: build?.origin,

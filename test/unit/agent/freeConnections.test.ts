@@ -139,6 +139,15 @@ describe('An app whose pools leave no room for new processes', () => {
     assert.equal(shop.swarm.fewestServing, 3);
   });
 
+  it('keeps its only process if the new one fails for a known other cause, although a connection was refused', async (t) => {
+    const shop = await withShop(t, SMALL, { web: 1 });
+    const error = "Error: Cannot find module 'express'";
+    shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? error : undefined });
+    shop.swarm.refusals.push({ role: 'app_shop', at: Date.now() + 3_000 });
+    await assert.rejects(shop.set(), /exited with code 1/);
+    assert.equal(shop.swarm.fewestServing, 1);
+  });
+
   it('keeps its processes while Swarm restarts new ones that crash without a cause', async (t) => {
     const shop = await withShop(t, SMALL, { web: 2 });
     shop.swarm.behaviourOf = (version) => ({ ...SMALL, error: version === 2 ? '' : undefined });

@@ -107,7 +107,7 @@ export async function rollOutWithConnections(
     } catch (error) {
       if (!isUnhealthy(error)) throw error;
       // A process that has failed although it could connect is no reason to stop one that serves.
-      if (hasOtherCause(error) || !(await wasRefused(error, rolesOf(old).map(spareRoleOf)))) {
+      if ([failure, error].some(hasOtherCause) || !(await wasRefused(error, rolesOf(old).map(spareRoleOf)))) {
         // A restart has no other release to return to.
         if (what !== 'restart') await returnWorkers(agent, stream, wanted);
         throw giveUp(error);
@@ -119,8 +119,8 @@ export async function rollOutWithConnections(
       return await replaceOneByOne(agent, stream, again);
     }
   }
-  // The database may have refused only old processes. And a restart has no other release to return to.
-  if (hasOtherCause(failure) && (hadTakenAll || what === 'restart')) throw failure;
+  // The database may have refused only old processes.
+  if (hasOtherCause(failure)) throw failure;
   onMakeRoom();
   return await replaceOneByOne(agent, stream, again);
 }

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { restart, scale, setConfig } from '../../../src/agent/apps/appStreams';
+import { changeApp } from '../../../src/agent/apps/changes/change';
+import { withRelease } from '../../../src/agent/apps/releases/releases';
 import { rollBack } from '../../../src/agent/apps/rollBack';
 import { readApp, updateApp, withSettings } from '../../../src/agent/cluster/appRecord';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
@@ -122,6 +124,35 @@ describe('A change that breaks the home page', () => {
     const shop = await withShop(t, (version) => (version === 2 || asked++ % 3 === 0 ? 500 : 200));
     await assert.rejects(shop.set(), /still answered/);
   });
+
+  it('fails although the running release answers badly once', async (t) => {
+    let asked = 0;
+    const shop = await withShop(t, (version) => (version === 2 ? 500 : asked++ === 0 ? 503 : 200));
+    await shop.scaleTo({ web: 1 });
+    await shop.cluster.pass(20);
+    await assert.rejects(shop.set(), /still answered/);
+  });
+
+  it('fails at once if all old processes are lost meanwhile, and the running release returns', async (t) => {
+    const shop = await withShop(t, BROKEN);
+    const start = Date.now();
+    let askedAt = start;
+    shop.page = (version) => {
+      if (version === 1) return 200;
+      if (askedAt === start) for (const each of shop.swarm.serving('web')) each.DesiredState = 'shutdown';
+      askedAt = Date.now();
+      return 500;
+    };
+    await assert.rejects(shop.set(), /lost its last web process.* v1 remains the current release\.$/);
+    await shop.cluster.pass(30);
+    assert.equal(shop.serving(), '1,1,1');
+    assert.ok(askedAt - start < 45_000);
+  });
+
+  it('says that the workers were held, and how to skip the check', async (t) => {
+    const shop = await withShop(t, BROKEN);
+    await assert.rejects(shop.set(), /workers were not replaced.*-o force/);
+  });
 });
 
 describe('A change goes on', () => {
@@ -140,24 +171,35 @@ describe('A change goes on', () => {
       assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing], ['2,2,2,2', 3]);
     });
 
+  it('with a warning, and soon, if the running release fails from the start', async (t) => {
+    const shop = await withShop(t, () => 500);
+    const start = Date.now();
+    await shop.set();
+    assert.match(shop.warnings, /running release fails too/);
+    assert.ok(Date.now() - start < 60_000);
+  });
+
+  it('if its home page needs a type of worker that the running release lacks', async (t) => {
+    const shop = await withShop(t, BROKEN);
+    const { cluster, swarm, stream } = shop;
+    await shop.scaleTo({ worker: 0 });
+    await cluster.pass(20);
+    shop.page = (version) => (version === 2 && swarm.serving('worker').length === 0 ? 500 : 200);
+    const released = await cluster.run((agent) =>
+      changeApp(agent, stream, { app: 'shop', what: 'config' }, ({ id, old, data }) => ({
+        app: { ...withRelease(old, id, '', data), scale: { web: 3, worker: 1 } },
+        data,
+      })),
+    );
+    assert.deepEqual(released, { version: 2 });
+  });
+
   it('if the running release begins to fail meanwhile', async (t) => {
     const shop = await withShop(t, BROKEN);
     const failsAt = Date.now() + 30_000;
     shop.page = (version) => (version === 2 || Date.now() > failsAt ? 500 : 200);
     assert.deepEqual(await shop.set(), { version: 2 });
     assert.match(shop.warnings, /running release fails too/);
-  });
-
-  it('at once if all old processes are lost meanwhile', async (t) => {
-    const shop = await withShop(t, BROKEN);
-    const start = Date.now();
-    shop.page = (version) => {
-      if (version === 2)
-        for (const each of shop.swarm.serving('web')) if (versionOf(each) === 1) each.DesiredState = 'shutdown';
-      return version === 2 ? 500 : 200;
-    };
-    assert.deepEqual(await shop.set(), { version: 2 });
-    assert.ok(Date.now() - start < 60_000);
   });
 
   for (const witness of ['app', 'database'])

@@ -29,7 +29,7 @@ interface Watched {
 export class HomePageWatch {
   /** The change goes on without the check. */
   hasEnded = false;
-  #hasOldFailed = false;
+  #wasOldGood = false;
   #hasTold = false;
   #reviewedAt = now();
   readonly #startedAt = now();
@@ -40,7 +40,7 @@ export class HomePageWatch {
     private readonly stream: Stream,
     private readonly watched: Watched,
   ) {
-    void this.#isOldGood().then((isGood) => (this.#hasOldFailed = !isGood));
+    void this.#isOldGood();
   }
 
   /** Tells the nodes that no process has to wait. */
@@ -50,17 +50,20 @@ export class HomePageWatch {
     this.hasEnded = true;
   }
 
-  /** Call it with each list of the new web processes that are starting. True if it has just ended the check. */
-  async review(starting: readonly Task[]): Promise<boolean> {
-    if (this.hasEnded || starting.length === 0) return false;
-    if (this.#hasOldFailed) return await this.end().then(() => true);
-    if (now() - this.#reviewedAt < REVIEW_MS) return false;
+  /**
+   * Call it with each list of the new web processes that are starting. Undefined if they go on waiting. It has no `failed` if it has just
+   * ended the check.
+   */
+  async review(starting: readonly Task[]): Promise<{ readonly failed?: Task; readonly status?: number } | undefined> {
+    if (this.hasEnded || starting.length === 0 || now() - this.#reviewedAt < REVIEW_MS) return undefined;
     this.#reviewedAt = now();
     for (const task of starting) {
       const status = (await this.#readHold(task))?.status;
       if (status === undefined) continue;
-      // Swarm replaces a lost process of the running release with a new one, so a hold must not leave the site without any.
-      if (await this.#excuse(task, status, this.#oldProcesses().length > 0)) return true;
+      // One bad answer may be chance, so the running release is asked again.
+      if (await this.#excuse(task, status, this.#wasOldGood || (await this.#isOldGood()))) return {};
+      // Swarm replaces a lost process of the running release with a new one, which is held too. So only a return brings the site back.
+      if (this.isOldLost) return { failed: task, status };
       if (!this.#hasTold)
         this.stream.send({
           event: 'output',
@@ -68,14 +71,21 @@ export class HomePageWatch {
         });
       this.#hasTold = true;
     }
-    return false;
+    return undefined;
+  }
+
+  /** The running release has answered well, and has no process left. */
+  get isOldLost(): boolean {
+    return this.#wasOldGood && this.#oldProcesses().length === 0;
   }
 
   /** For a process whose time to start is over. Undefined if it was not held back. It has no `status` if the change goes on. */
   async judge(task: Task): Promise<{ readonly status?: number } | undefined> {
     const hold = await this.#readHold(task);
     if (hold?.status === undefined) return hold;
-    return this.hasEnded || (await this.#excuse(task, hold.status, await this.#isOldGood())) ? {} : hold;
+    return this.hasEnded || (await this.#excuse(task, hold.status, (await this.#isOldGood()) || this.isOldLost))
+      ? {}
+      : hold;
   }
 
   async #excuse(task: Task, status: number, isOldGood: boolean): Promise<boolean> {
@@ -117,6 +127,9 @@ export class HomePageWatch {
   async #isOldGood(): Promise<boolean> {
     const host = hostOfChecks(this.watched.app);
     const asked = this.#oldProcesses().slice(0, MAX_ASKED);
-    return (await Promise.all(asked.map(({ address, port }) => askHomePage(address, port, host)))).some(isGoodAnswer);
+    const answers = await Promise.all(asked.map(({ address, port }) => askHomePage(address, port, host)));
+    const isGood = answers.some(isGoodAnswer);
+    this.#wasOldGood ||= isGood;
+    return isGood;
   }
 }

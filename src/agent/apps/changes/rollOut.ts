@@ -142,10 +142,12 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     ({ name, generation, count }) =>
       !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
   );
-  const { web = 0, ...workers } = app.scale;
-  // No visitor notices a broken worker, so those of a release that may yet be refused must not take jobs.
-  let areWorkersHeld = homePage?.hasEnded === false && targets.some(({ type }) => type !== 'web');
-  const apply = (scale = areWorkersHeld ? { web } : app.scale) =>
+  // No visitor notices a broken worker, so those of a release that may yet be refused must not take jobs. But / may need a new type.
+  const isHeld = (type: string): boolean => type !== 'web' && before.some((was) => was.type === type);
+  const held = Object.fromEntries(Object.entries(app.scale).filter(([type]) => isHeld(type)));
+  const unheld = Object.fromEntries(Object.entries(app.scale).filter(([type]) => !isHeld(type)));
+  let areWorkersHeld = homePage?.hasEnded === false && targets.some(({ type }) => isHeld(type));
+  const apply = (scale = areWorkersHeld ? unheld : app.scale) =>
     patiently(() => checkLock().then(() => applyServices({ ...app, scale }, data)), signal);
   const unhealthy = async (reason: string, task?: Task, checkOutput: LogLine[] = []): Promise<AgentError> => {
     const lines =
@@ -173,7 +175,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   let busyAt = now();
   while (targets.length > 0) {
     const askedAt = now();
-    const tasks = await patiently(() => tasksOf(areWorkersHeld ? { ...app, scale: { web } } : app), signal).catch(
+    const tasks = await patiently(() => tasksOf(areWorkersHeld ? { ...app, scale: unheld } : app), signal).catch(
       async (error: unknown) => {
         // A leader that takes the lock away also removes the new services.
         if (isMissing(error)) await patiently(checkLock, signal);
@@ -206,10 +208,17 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       return await rollOut(agent, stream, { ...wanted, app: withRestart(app, lost) }, restartsLeft - 1);
 
     const waiting = fresh.filter((task) => task.type === 'web' && pace?.isWaiting !== true && isStarting(agent, task));
-    if ((await homePage?.review(waiting)) === true) starting = new Durations();
-    if (areWorkersHeld && (homePage?.hasEnded === true || fresh.some(({ state }) => state === 'running'))) {
+    const review = await homePage?.review(waiting);
+    if (review?.failed !== undefined)
+      throw await unhealthy(
+        `A new web process answered / with status ${review.status} when the running release lost its last web process, so the change was given up to bring the site back.`,
+        review.failed,
+      );
+    if (review !== undefined) starting = new Durations();
+    const hasWebPassed = fresh.some(({ type, state }) => type === 'web' && state === 'running');
+    if (areWorkersHeld && (homePage?.hasEnded === true || hasWebPassed)) {
       areWorkersHeld = false;
-      await apply(workers);
+      await apply(held);
     }
     const [slowId] = starting.longerThan(
       startSeconds * SECOND,
@@ -219,7 +228,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const hold = slow && (await homePage?.judge(slow));
     if (hold?.status !== undefined)
       throw await unhealthy(
-        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. To release it anyway, turn its health check off, or use -o force in a push and --force in a terminal.`,
+        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. ${areWorkersHeld ? 'The workers were not replaced meanwhile, so a page that needs the new ones cannot pass. ' : ''}To release it anyway, turn its health check off, or use -o force in a push and --force in a terminal.`,
         slow,
       );
     if (hold !== undefined) starting = new Durations();

@@ -18,7 +18,7 @@ export const createRepositories = (findProgram: () => Promise<string>): UserRepo
     } else await runGitOrThrow(['remote', 'add', name, url], run);
     // There is nothing to fetch, and `git fetch --all` would fail.
     await runGitOrThrow(['config', `remote.${name}.skipFetchAll`, 'true'], run);
-    await addTimeLimits(run);
+    return await addTimeLimits(run);
   },
 });
 
@@ -26,12 +26,12 @@ export const createRepositories = (findProgram: () => Promise<string>): UserRepo
 const OPENSSH = /^(?:(?:\S*[/\\])?ssh(?:\.exe)?|(["'])[^"']*[/\\]ssh(?:\.exe)?\1)(?:\s|$)/i;
 
 /** Without them, a push waits for hours if its node dies. git has no such setting for one remote, so they apply to the repository. */
-async function addTimeLimits(run: GitRun): Promise<void> {
-  const own = (await runGit(['config', 'core.sshCommand'], run)).stdout.trim();
-  // The setting would take the place of the program that GIT_SSH names.
-  const command = own === '' && !('GIT_SSH' in process.env) ? 'ssh' : own;
-  if (OPENSSH.test(command) && !/ServerAliveInterval/i.test(command))
-    await runGitOrThrow(['config', '--replace-all', 'core.sshCommand', `${command} ${TIME_LIMITS}`], run);
+async function addTimeLimits(run: GitRun): Promise<{ lacksTimeLimits: boolean }> {
+  const own = (await runGit(['config', 'core.sshCommand'], run)).stdout;
+  // The user's own value may be inherited, and a copy would hide her later changes. Ours would also take the place of GIT_SSH.
+  if (own === '' && !('GIT_SSH' in process.env))
+    await runGitOrThrow(['config', 'core.sshCommand', `ssh ${TIME_LIMITS}`], run);
+  return { lacksTimeLimits: OPENSSH.test(own.trim()) && !/ServerAliveInterval/i.test(own) };
 }
 
 async function read(run: GitRun): Promise<Repository> {

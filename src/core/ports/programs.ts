@@ -127,7 +127,8 @@ export interface Repository {
 export interface UserRepositories {
   /** @throws ClusterError invalidInput unless the folder is the top of a repository */
   read(folder: string, signal: AbortSignal): Promise<Repository>;
-  setRemote(folder: string, name: string, url: string, signal: AbortSignal): Promise<void>;
+  /** `lacksTimeLimits`: the user has her own `core.sshCommand`, to which she has to add them. */
+  setRemote(folder: string, name: string, url: string, signal: AbortSignal): Promise<{ lacksTimeLimits: boolean }>;
 }
 
 /** Accepts clients on 127.0.0.1 until `signal` aborts, and closes each one when `serve` ends. Port 0 is any. Resolves with the port. */

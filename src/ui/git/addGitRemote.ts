@@ -1,5 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { TIME_LIMITS } from '../../core/git/alias';
 import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
 import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/gitAddress';
 import { suggestAppName } from '../../core/model/apps/appRules';
@@ -126,14 +127,18 @@ async function showNextStep(
   cluster: ClusterSnapshot,
   { app }: RemotePlan,
   { file, isOffered, mayOperate }: ChosenKey & Right,
-  { command, alias, isPortOpen }: AddedRemote,
+  { command, alias, isPortOpen, lacksTimeLimits }: AddedRemote,
   notes: string,
 ): Promise<void> {
   const unusual =
     isOffered === false && file !== undefined
       ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
       : '';
-  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual}${notes}`;
+  const limits =
+    lacksTimeLimits === true
+      ? ` Add "${TIME_LIMITS}" to your git setting core.sshCommand, so that a push does not hang if its node dies.`
+      : '';
+  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual}${limits}${notes}`;
   if (isPortOpen) {
     const copies = { 'Copy Command': command, ...(mayOperate === true && copyOfAlias(alias)) };
     await offerCopies(`The remote is set. ${next}`, copies);

@@ -90,7 +90,7 @@ describe("The user's own tools", () => {
     const windows = '"C:/Program Files/OpenSSH/ssh.exe" -i key';
     const commands = [
       ['', `ssh ${limits}`],
-      [windows, `${windows} ${limits}`],
+      [windows, windows],
       ['plink -batch', 'plink -batch'],
       ['ssh -o ServerAliveInterval=3', 'ssh -o ServerAliveInterval=3'],
     ] as const;
@@ -98,9 +98,26 @@ describe("The user's own tools", () => {
       const app = path.join(home, `limited${index}`);
       run('git', 'init', app);
       if (own !== '') run('git', '-C', app, 'config', 'core.sshCommand', own);
-      for (const name of ['deis', 'deis-api']) await repositories.setRemote(app, name, 'ssh://one/a.git', signal);
+      for (const name of ['deis', 'deis-api'])
+        assert.deepEqual(await repositories.setRemote(app, name, 'ssh://one/a.git', signal), {
+          lacksTimeLimits: own === windows,
+        });
       assert.equal(String(run('git', '-C', app, 'config', 'core.sshCommand')).trim(), wanted);
     }
+  });
+
+  it('An inherited ssh command is not copied into the repository', async () => {
+    const app = path.join(home, 'app');
+    run('git', 'init', app);
+    writeFileSync(path.join(home, '.gitconfig'), '[core]\nsshCommand = ssh -i work\n');
+    const set = await createRepositories(() => Promise.resolve('git')).setRemote(
+      app,
+      'deis',
+      'ssh://one/a.git',
+      signal,
+    );
+    assert.doesNotMatch(readFileSync(path.join(app, '.git', 'config'), 'utf8'), /sshCommand/);
+    assert.deepEqual(set, { lacksTimeLimits: true });
   });
 
   it('A remote is set in the top of a repository, and takes the place of a push address', async () => {

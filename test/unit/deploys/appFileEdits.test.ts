@@ -110,7 +110,7 @@ describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
     assert.deepEqual([settings('shop-api').isPrivate, settings('shop').paths.length], [false, 2]);
 
     computer.write(fileOf(withEnv({ PGHOST: 'db.example.test' })));
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /Only a user can agree.*PGHOST/);
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /PGHOST.*"replaceAddress": true/);
   });
 
   it("can't give one app the place and the data of another", async (t) => {
@@ -257,7 +257,7 @@ describe('A push with a deis.jsonc', () => {
       [
         'shop-api',
         fileOf(withEnv({ DATABASE_URL: 'postgres://${{database.user}}@db.example.test/other' })),
-        /replaces the address/,
+        /DATABASE_URL.*-o replace-address/,
       ],
       ['shop-api', fileOf({ public: true }), /Make it public/],
       ['shop', fileOf({}, { paths: { '/admin': 'api' } }), /Send \/admin to shop-api/],

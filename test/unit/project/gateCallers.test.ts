@@ -22,6 +22,7 @@ const CALLERS: Record<string, readonly [calls: number, why: string]> = {
   'checks/warnings.ts': [2, 'A warning stops no process.'],
   'daemon/reconcile.ts': [2, "The cluster's own healing never waits for the gate."],
   'folders/changeFolder.ts': [1, 'It deletes the files of a removed shared folder, which has its own confirmation.'],
+  'gate/sql.ts': [2, 'A rule stores what the sender has dismissed.'],
   'restore/cluster/beginApp.ts': [1, 'The app has no release yet.'],
   'restore/cluster/restoreRedis.ts': [2, 'It fills only an empty Redis of an app that has no release yet.'],
 };

@@ -47,7 +47,8 @@ async function openEditor(t: TestContext, files: Files) {
 describe('The recorder of a timeline', () => {
   it('keeps the lines of another editor, and tells once what both have seen', async (t) => {
     const files = new Files();
-    const [first, second] = [await openEditor(t, files), await openEditor(t, files)];
+    const first = await openEditor(t, files);
+    const second = await openEditor(t, files);
     await first.see(3, true);
     await first.see(3, false);
     await first.see(4, true);

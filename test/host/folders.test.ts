@@ -105,7 +105,7 @@ describe('The commands for shared folders', () => {
     const warning = { app: 'shop', kind: 'uploads', subject: '/app/media', text: '' };
     cluster = { ...clusterOn('local'), appWarnings: [warning] };
     const { shown } = stub(answerBoxes('/app/media', undefined, '/app/media', 'Erase and Continue'));
-    await assert.rejects(run('add'), vscode.CancellationError);
+    await assert.rejects(run('add'), { name: 'AbortError' });
     assert.equal(done.length, 0);
     assert.match(JSON.stringify(shown), /Erase the data that shop has written/);
     await run('add');

@@ -75,7 +75,7 @@ describe('HTTPS in the window', () => {
     await run('deis.https.enable');
 
     assert.deepEqual(enabled, [{ directory: LETS_ENCRYPT, email: 'ann@example.com' }]);
-    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*may therefore come late/);
+    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*may come late/);
     assert.deepEqual(boxes.shown[1]?.buttons, ['Accept and Enable', 'Read Terms']);
   });
 

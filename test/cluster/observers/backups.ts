@@ -4,7 +4,7 @@ import { makeBackupDue, sqlAsApp, sqlOn, waitForDatabase } from '../rig/database
 import { eventually } from '../rig/eventually';
 import type { S3Server } from '../rig/s3Server';
 import { visitNode } from '../rig/visitRouter';
-import { context, type OpenCluster } from '../rig/window';
+import { context, keepingWork, type OpenCluster } from '../rig/window';
 import { hostOf, PAGES, SHOP, SITE } from './apps';
 import type { Observer } from './observer';
 
@@ -72,7 +72,7 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
       await sqlAsApp(cluster, SHOP, 'DROP TABLE visits, lines, orders; DROP SCHEMA archive CASCADE');
       assert.equal(await inShop(CONTENTS), '');
 
-      await operator.backups.restore(id, SHOP, { kind: 'backup', id: newest.id }, context);
+      await operator.backups.restore(id, SHOP, { kind: 'backup', id: newest.id }, keepingWork);
 
       assert.equal(await inShop(CONTENTS), saved.contents);
       assert.ok((await countVisits()) >= saved.visits, 'Visits are missing.');

@@ -10,8 +10,15 @@ import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { SecretStore } from '../../../src/core/ports/host';
 import { stage } from './stage';
+import { approverOfApi, NO_CONSENT } from '../../../src/core/model/gate';
 
 export const context: OperationContext = { signal: new AbortController().signal, report: () => undefined };
+
+/** For a restore into a site whose jobs or workers run, as with `keepRunning: true`. */
+export const keepingWork: OperationContext = {
+  ...context,
+  approver: approverOfApi({ ...NO_CONSENT, lifted: ['workRuns'] }, () => undefined),
+};
 
 /** Five nodes on this computer, named `<prefix>-1` to `<prefix>-5`. */
 export const swarmSpec = (prefix: string, changes: Partial<ClusterSpec> = {}): ClusterSpec => ({

@@ -8,7 +8,7 @@ import { folderOf } from '../apps/apps';
 import { sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { INTERNET } from '../rig/stage';
-import { context, type OpenCluster } from '../rig/window';
+import { context, keepingWork, type OpenCluster } from '../rig/window';
 
 /** underRequests visits the app of this name. */
 export const SITE = 'site';
@@ -75,7 +75,7 @@ export async function backUpNotes(old: OpenCluster, bucket: Bucket) {
   return {
     async assertIsRestored(cluster: OpenCluster): Promise<void> {
       assert.match(await readNotes(cluster), /after the backup/);
-      await cluster.operator.backups.restore(cluster.id, SITE, { kind: 'backup', id: first.id }, context);
+      await cluster.operator.backups.restore(cluster.id, SITE, { kind: 'backup', id: first.id }, keepingWork);
       assert.match(await readNotes(cluster), /in the backup/);
     },
     async assertIsKeptBesideNewer({ operator, id }: OpenCluster, since: number): Promise<void> {

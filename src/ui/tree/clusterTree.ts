@@ -44,6 +44,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   /** Not a row of the view. Undefined until VS Code has asked for the top rows, and again after a refresh of all. */
   #root: Row | undefined;
   #isAllOutdated = false;
+  /** VS Code has got no rows of `dist/rows.js` yet. A row of this bundle can't stand in, because the two can't read each other's private fields. */
+  #isWithoutRoot = false;
   #updateTimer: NodeJS.Timeout | undefined;
   #ageTimer: NodeJS.Timeout | undefined;
   #watching: Disposable | undefined;
@@ -99,12 +101,14 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     try {
       // The view shows a progress bar, not the welcome view, until the journals are read.
       await this.operator.loadIfNeeded();
-      this.#root = this.#createRoot();
+      this.#root = this.rows()?.rootRow(this.operator, this.#notes);
+      this.#isWithoutRoot = this.#root === undefined;
+      return this.#root?.showChildren() ?? [];
     } catch (error) {
       this.log.error('Could not read the clusters', error);
-      this.#root = rootOf([failureRow(messageOf(error))]);
+      this.#isWithoutRoot = true;
+      return [failureRow(messageOf(error))];
     }
-    return this.#root.showChildren();
   }
 
   #createRoot(): Row {
@@ -175,11 +179,12 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     // While the view is hidden, nothing is read for its open rows.
     if (!this.#view.visible) return [];
     const root = this.#root;
-    if (!this.#isAllOutdated) {
+    if (!this.#isAllOutdated && !(this.#isWithoutRoot && this.rows() !== undefined)) {
       const changed = root?.update(this.#createRoot()) ?? [];
       if (!changed.some((row) => row === root)) return changed;
     }
     this.#isAllOutdated = false;
+    this.#isWithoutRoot = false;
     this.#root = undefined;
     return 'all';
   }

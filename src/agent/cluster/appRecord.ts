@@ -8,6 +8,7 @@ import { Settings } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { ModesRecord } from './modesRecord';
 import { createRecord, parseRecord, readConfig, update } from './recordStore';
+import { SITE_FIELDS } from './siteRecord';
 import { ChecksRecord } from '../../protocol/checks';
 import { FolderRecord } from '../../protocol/folders';
 import { AlertSettings } from '../../protocol/alerts';
@@ -47,6 +48,8 @@ export const AppRecord = v.looseObject({
   name: AppName,
   /** Absent if an agent before version 5 has created the app. */
   createdAt: v.optional(v.number()),
+  /** They may change while another node has the lock. */
+  ...SITE_FIELDS,
   /** Newest first. Only releases that have run are here. */
   releases: v.array(ReleaseEntry),
   configNames: v.array(v.string()),

@@ -27,6 +27,9 @@ const RecentSummary = v.object({
 });
 export type RecentSummary = v.InferOutput<typeof RecentSummary>;
 
+/** A call to an internal name that the node's router has refused, and when it last did so. Both are names of apps. */
+const RefusedCall = v.object({ caller: v.string(), target: v.string(), at: v.number() });
+
 const Report = v.object({
   count: v.number(),
   /** What the node's clock shows. Before version 5, only the reply's Date header has it. */
@@ -45,6 +48,12 @@ const Report = v.object({
   recoveredAt: v.optional(v.number()),
   /** The apps that have a password or are closed, and when that last changed. */
   gates: v.optional(v.array(v.object({ app: v.string(), changedAt: v.number() }))),
+  refusedCalls: v.optional(v.array(RefusedCall)),
+  /**
+   * Present while the node's isolation is incomplete. `oldProcesses` names the apps with a container from before it, which could pose
+   * as another. `problem` is any other cause, as a clause such as `its firewall rules are not loaded`.
+   */
+  isolationGaps: v.optional(v.object({ oldProcesses: v.array(v.string()), problem: v.optional(v.string()) })),
   agentVersion: v.optional(v.number()),
   rebootDueSince: v.optional(v.number()),
   updatesFailSince: v.optional(v.number()),
@@ -79,6 +88,9 @@ const Progress = v.object({
       certificates: v.optional(v.array(v.string())),
       /** The app's settings, as JSON. */
       settings: v.optional(v.string()),
+      /** The id of the app's site, and the apps from which the router accepts calls to it. Agents before version 11 leave them out. */
+      site: v.optional(v.string()),
+      callers: v.optional(v.array(v.string())),
       trustedProxies: v.optional(v.array(v.string())),
     }),
   ),

@@ -250,6 +250,8 @@ async function carryOut(
       builtOn,
       checks,
       modes,
+      site: record.site,
+      callers: record.callers,
     }));
   } catch (error) {
     throw await undo(agent, stream, { name, checkLock, hasMadeRoom }, error);

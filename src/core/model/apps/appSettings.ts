@@ -79,6 +79,7 @@ export const SETTING_LIMITS = {
   healthPath: 500,
   buildValues: 100,
   commands: 10,
+  allowedCallers: 100,
   trustedProxies: 200,
 } as const;
 

@@ -1,0 +1,43 @@
+/** Which site an app belongs to, and which apps may call it at its internal names. */
+import { plannedApp, type KeptPlan } from '../deploys/keptPlan';
+
+/** With the id, the right stays with the app through a restore, and never passes to a later app of the same name. */
+export interface AllowedCaller {
+  readonly app: string;
+  readonly id?: string | undefined;
+}
+
+/** An app, as its record or its backup has it. */
+export interface SiteApp {
+  readonly name: string;
+  /** Absent: the app is from before sites were isolated. */
+  readonly id?: string | undefined;
+  /** Such an older app lacks it until the leader has stored it, so ask `siteOf`. */
+  readonly site?: string | undefined;
+  /** The owner's list. Absent: she has given none. */
+  readonly callers?: readonly AllowedCaller[] | undefined;
+  readonly plan?: Pick<KeptPlan, 'apps'> | undefined;
+  readonly settings?: { readonly paths?: readonly { readonly app: string }[] } | undefined;
+}
+
+/** The id of an older site comes from the name of its first app, so every node and every older backup arrives at the same one. */
+export function siteOf(apps: readonly SiteApp[], app: SiteApp): string {
+  if (app.site !== undefined) return app.site;
+  const first = app.plan ? app : (apps.find(({ plan }) => plannedApp(plan, app.name) !== undefined) ?? app);
+  return first.site ?? `older.${first.name}`;
+}
+
+const isOlder = ({ id }: SiteApp): boolean => id === undefined;
+
+/** Whether the app still accepts all apps from before sites were isolated. */
+export const acceptsOlderApps = (app: SiteApp): boolean => isOlder(app) && app.callers === undefined;
+
+export const isAllowedBy = ({ callers = [] }: SiteApp, caller: SiteApp): boolean =>
+  callers.some(({ app, id }) => app === caller.name && id === caller.id);
+
+/** `apps` are all apps of the cluster. */
+export const mayCall = (apps: readonly SiteApp[], caller: SiteApp, target: SiteApp): boolean =>
+  siteOf(apps, caller) === siteOf(apps, target) ||
+  caller.settings?.paths?.some(({ app }) => app === target.name) === true ||
+  isAllowedBy(target, caller) ||
+  (isOlder(caller) && acceptsOlderApps(target));

@@ -75,7 +75,7 @@ async function findLacking(agent: Agent, { old, data, deploy }: Proposal, signal
 
   if (tables.unwatched !== undefined) {
     const files = allOf(findGapsSinceRelease(judged));
-    const text = `The SQL of ${name} has changed in ${listOf(files)} since its last release, and it has no ${APP_FILE} that says which files to run. To apply new files, run Write ${APP_FILE}.`;
+    const text = `The SQL of ${name} has changed in ${listOf(files)} since its tables were created, and it has no ${APP_FILE} that says which files to run. To apply new files, run Write ${APP_FILE}.`;
     return findingOf(files, text, (names) => updateApp(name, (app) => withDismissed(app, tables, names)));
   }
   const read = async () => ((await hasOnlyEmptyDatabases(old, data.after)) ? 'empty' : await readSqlRecord(connection));

@@ -30,6 +30,7 @@ describe("A droplet of 512 MB with Debian's kernel", () => {
   async function checkLimits(): Promise<void> {
     assert.equal(await node.shell('swapon --show=NAME --noheadings'), '/swapfile');
     assert.equal(await node.shell('cat /proc/sys/net/netfilter/nf_conntrack_max'), '65536');
+    assert.match(await node.shell("ss -Htli 'sport = :443'"), /\bbbr\b/);
     const megabytes = Number(await node.shell('cat /sys/fs/cgroup/deisapps.slice/memory.max')) / 2 ** 20;
     assert.ok(megabytes > 180 && megabytes < 230, `The apps may use ${megabytes} MB.`);
   }

@@ -12,6 +12,7 @@ import { PROCESS_MAP, processMap } from './processMap';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import { allProcesses, type Routing } from './routes';
 import { Handover } from './handover';
+import { Crowd, parseConnections, READ_CONNECTIONS, servesHttps } from './keepAlive';
 import { type RequestCounts, READ_COUNTERS, countsBetween, STOP_COUNTERS } from './counting';
 import { parseGoodAnswers, showGoodAnswers, type GoodAnswers } from './goodAnswers';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
@@ -65,6 +66,7 @@ export class Router {
   readonly #counting = pLimit(1);
   readonly #address: string;
   readonly #haproxy: Installation;
+  readonly #crowd = new Crowd();
   readonly #handover = new Handover();
   /** Servers that get no more requests, but can't be deleted until their last one has ended. */
   readonly #retired = new Set<string>();
@@ -79,7 +81,7 @@ export class Router {
   /** Call it at least every second. */
   async serve(planned: Routing): Promise<void> {
     const old = this.served;
-    const routing = this.#handover.apply(planned);
+    const routing = this.#handover.apply((await this.#isCrowded()) ? { ...planned, isCrowded: true } : planned);
     if (JSON.stringify(routing) === JSON.stringify(old)) return;
     this.#rememberVersions(routing);
     const replaced = new Map<string, string | undefined>();
@@ -106,6 +108,14 @@ export class Router {
         await (text === undefined ? rm(file, { force: true }) : replaceFile(file, text, 0o600));
       throw error;
     }
+  }
+
+  async #isCrowded(): Promise<boolean> {
+    const answer =
+      this.served !== undefined && servesHttps(this.served)
+        ? await command(this.#haproxy.root + WORKER_SOCKET, READ_CONNECTIONS, SECOND).catch(fallBackTo(''))
+        : '';
+    return this.#crowd.isThere(parseConnections(answer));
   }
 
   versionOf(processId = ''): number | undefined {

@@ -68,6 +68,8 @@ export interface Routing {
   readonly trustedProxies?: readonly string[] | undefined;
   /** The cluster is on the user's computer, where a proxy takes the requests and says which came over HTTPS. */
   readonly hasFront?: boolean;
+  /** The router has so many connections that it must close idle ones soon. */
+  readonly isCrowded?: boolean;
   /** Absent: HTTPS is off, and the owner has installed no certificate. */
   readonly tls?: Tls | undefined;
 }

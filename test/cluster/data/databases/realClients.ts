@@ -1,4 +1,4 @@
-/** Debian's programs, unchanged, as the clients of a database. The table of frameworks in docs/database.md has their values. */
+/** Debian's programs, unchanged, as the clients of a database. "Connection parameters" in docs/database.md has their settings. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { copyFileSync, mkdtempSync } from 'node:fs';

@@ -11,10 +11,12 @@ import { destroyCluster } from '../../src/ui/setup/destroyCluster';
 import { removeNode } from '../../src/ui/nodes/removeNode';
 import { replaceNode } from '../../src/ui/nodes/replaceNode';
 import { LazyOperator } from '../../src/ui/lazyOperator';
+import { review } from '../../src/ui/setup/review';
 import { Target } from '../../src/ui/target';
+import { PRACTICE_SPEC } from '../samples';
 import { DEIS } from '../software';
 import { partOf } from './partOf';
-import { answerBoxes } from './window';
+import { answerBoxes, choosing } from './window';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -156,5 +158,42 @@ describe('Another server for a cluster', () => {
     await add({ server: { host: 'large', port: 2200 } });
 
     assert.deepEqual([done, boxes.shown], [['deis-4 on large'], []]);
+  });
+});
+
+describe('A new cluster on servers with two private networks', () => {
+  const networkChoice = { wireGuard: '10.8.0.1 on wg0', vendor: '10.0.0.1 on eth1' };
+  const operator = partOf<Operator>({
+    clusters: partOf<Operator['clusters']>({
+      preview: ({ network }) =>
+        Promise.resolve({
+          obstacles: [],
+          markdown: `Plan with ${network}`,
+          hourly: 0,
+          monthly: 0,
+          isPlatformRuledOut: false,
+          ...(network === undefined && { networkChoice }),
+        }),
+    }),
+  });
+
+  async function answer(...labels: string[]) {
+    const plans: string[] = [];
+    const documents = partOf<Services['documents']>({
+      async showWhile(_, markdown, ask) {
+        plans.push(markdown);
+        return await ask();
+      },
+    });
+    const lists = choosing(...labels);
+    const asked = { ...PRACTICE_SPEC, provider: 'servers', platform: 'swarm' } as const;
+    const spec = await review(operator, documents, asked).finally(lists.restore);
+    return [typeof spec === 'object' ? spec.network : spec, ...plans];
+  }
+
+  it('asks which to use, and shows the plan for that one', async () => {
+    assert.deepEqual(await answer('WireGuard', 'Create Cluster'), ['wireGuard', 'Plan with wireGuard']);
+    assert.deepEqual(await answer('vendor', 'without HTTPS'), ['vendor', 'Plan with vendor']);
+    assert.deepEqual(await answer(), [undefined]);
   });
 });

@@ -1,6 +1,7 @@
 import type { PlatformPorts } from '../model/cluster/exposure';
 import type { Obstacle } from '../model/obstacles';
 import type { ServerLogin } from '../model/machines/serverLogin';
+import type { NetworkChoice, NetworkKind } from '../model/machines/servers';
 import type { NodeConnection } from './nodeConnection';
 import type { Duplex } from 'node:stream';
 import type { NamedServer } from '../model/machines/serverNames';
@@ -62,6 +63,7 @@ export interface FitServer extends Member {
 export interface WantedServers {
   readonly logins: readonly ServerLogin[];
   readonly software: ServerSoftware;
+  readonly network?: NetworkKind | undefined;
   /** The cluster that one server is to join. It may be the server of the node that is `leaving`. */
   readonly cluster?: { readonly id: string; readonly members: readonly Member[]; readonly leaving?: Member };
 }
@@ -70,6 +72,7 @@ export interface ServerCheck {
   readonly obstacles: readonly Obstacle[];
   /** In the order of the logins. Empty unless all obstacles are warnings. */
   readonly servers: readonly FitServer[];
+  readonly networkChoice?: NetworkChoice;
   /** In markdown: a table of the servers, and every change that will be made to them. */
   readonly table: string;
   readonly changes: readonly string[];

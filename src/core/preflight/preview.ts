@@ -39,6 +39,7 @@ export async function previewPlan(
     markdown,
     ...(size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances, spec)),
     ...(canClosePorts && { ports: { list: listPorts(ports), purpose: texts.portUse.inQuestion } }),
+    ...(servers?.networkChoice && { networkChoice: servers.networkChoice }),
     isPlatformRuledOut: verdicts.some(({ rulesOutPlatform }) => rulesOutPlatform === true),
   };
 }

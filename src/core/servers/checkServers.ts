@@ -16,7 +16,7 @@ const UNCHECKED: ServerCheck = { obstacles: [], servers: [], table: '', changes:
 export async function checkServers(
   provider: Provider,
   planning: Planning,
-  { servers: logins = [], instances }: ClusterSpec,
+  { servers: logins = [], instances, network }: ClusterSpec,
   signal: AbortSignal,
 ): Promise<ServerCheck> {
   // The platform does not run on the user's own servers. Its own checks report that.
@@ -28,7 +28,7 @@ export async function checkServers(
     };
   }
   const [servers, software] = serversOf(provider, planning);
-  return await servers.check({ logins, software }, signal);
+  return await servers.check({ logins, software, network }, signal);
 }
 
 /** A server for a cluster that runs. */
@@ -62,6 +62,7 @@ const toNode = (name: string, server: FitServer): JournalNode => ({
 export function withServers(journal: Journal, servers: readonly FitServer[]): Journal {
   const spec = { ...journal.spec };
   delete spec.servers;
+  delete spec.network;
   const nodes = journal.nodes.map((node, i) => (servers[i] === undefined ? node : toNode(node.name, servers[i])));
   return { ...journal, spec, nodes };
 }

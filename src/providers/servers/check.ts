@@ -8,7 +8,7 @@ import type { FitServer, ServerCheck, ServerLogins, ServerSoftware, WantedServer
 import { isPrivate, privateCards, publicAddressOf } from './addresses';
 import { readFacts } from './facts';
 import { callListeners, exchangeDatagrams, listen } from './links';
-import { chooseNetwork, isNew, type LinkBetween, type Network, type Peer } from './network';
+import { chooseNetwork, isNew, type LinkBetween, type Peer } from './network';
 import { checkServer, checkTogether, isSameMachine } from './rules';
 import { hasFirewall } from './userFirewall';
 import { describeServers, describeChanges } from './describe';
@@ -49,14 +49,14 @@ export async function checkServers(deps: CheckDeps, wanted: WantedServers, signa
 
 async function evaluate(
   { resolve }: CheckDeps,
-  { software, cluster }: WantedServers,
+  { software, cluster, network: kind }: WantedServers,
   found: { readonly servers: readonly (Reached | string)[]; readonly members: readonly Reached[] },
   signal: AbortSignal,
 ): Promise<ServerCheck> {
   const servers = found.servers.filter(isReached);
   const all = [...found.members, ...servers];
   const distinct = all.filter((one) => all.find((other) => isSameMachine(one, other)) === one);
-  const network = await tryNetwork(distinct, software, signal);
+  const network = chooseNetwork(distinct, await tryLinks(distinct, software, signal), kind);
   const isLeaving = ({ facts }: Reached): boolean =>
     facts.one('cluster') === cluster?.id &&
     facts.cards.some(({ address }) => address === cluster.leaving?.privateAddress);
@@ -95,6 +95,7 @@ async function evaluate(
   return {
     obstacles: [...obstacles, ...hidden],
     servers: obstacles.every(({ isWarning }) => isWarning) ? fit : [],
+    ...(network.choice && { networkChoice: network.choice }),
     table: describeServers(placed),
     changes: describeChanges(placed, software),
   };
@@ -116,7 +117,7 @@ async function tryDatagrams(peers: readonly Reached[], signal: AbortSignal): Pro
 }
 
 /** Each new server listens, and all the others call it at each of its private addresses. */
-async function tryNetwork(peers: readonly Reached[], software: ServerSoftware, signal: AbortSignal): Promise<Network> {
+async function tryLinks(peers: readonly Reached[], software: ServerSoftware, signal: AbortSignal): Promise<LinkBetween> {
   const listeners = new Map(
     await Promise.all(
       peers
@@ -136,7 +137,7 @@ async function tryNetwork(peers: readonly Reached[], software: ServerSoftware, s
     );
     const called: LinkBetween = (from, to, address) => links.get(from)?.get(listeners.get(to)?.at(address) ?? '');
     const heard = peers.some(isGuarded) && peers.length > 1 ? await tryDatagrams(peers, signal) : undefined;
-    return chooseNetwork(peers, (...way) => called(...way) ?? heard?.(...way));
+    return (...way) => called(...way) ?? heard?.(...way);
   } finally {
     await Promise.all([...listeners.values()].map((listener) => listener.close()));
   }

@@ -11,6 +11,7 @@ export interface Card {
   readonly mtu: number;
   /** It has the default route. */
   readonly isOuter: boolean;
+  readonly isWireGuard: boolean;
 }
 
 /** What `probe.sh` has found. */
@@ -40,7 +41,8 @@ export function parseFacts(output: string, askedAt: number, answeredAt: number):
   const time = Number(one('time')) * 1000;
   const cards = all('address').flatMap((line): Card[] => {
     const [, address, name = '', mtu] = /^(\d+\.\d+\.\d+\.\d+) (\S+) (\d+)$/.exec(line) ?? [];
-    return address === undefined ? [] : [{ address, name, mtu: Number(mtu), isOuter: all('gateway').includes(name) }];
+    const roles = { isOuter: all('gateway').includes(name), isWireGuard: all('wireguard').includes(name) };
+    return address === undefined ? [] : [{ address, name, mtu: Number(mtu), ...roles }];
   });
   const aheadSeconds = Math.trunc((time - Math.min(Math.max(time, askedAt), answeredAt)) / 1000);
   return { isRoot: one('uid') === '0', aheadSeconds, cards, all, one };

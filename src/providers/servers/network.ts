@@ -1,4 +1,5 @@
-import { obstacle, type Obstacle } from '../../core/model/obstacles';
+import type { NetworkChoice, NetworkKind } from '../../core/model/machines/servers';
+import { obstacle, warning, type Obstacle } from '../../core/model/obstacles';
 import { privateCards } from './addresses';
 import type { Card } from './facts';
 import type { Link } from './links';
@@ -13,22 +14,49 @@ export type LinkBetween = (from: Peer, to: Peer, address: string) => Link | unde
 export interface Network {
   readonly cards: ReadonlyMap<Peer, Card>;
   readonly obstacles: readonly Obstacle[];
+  readonly choice?: NetworkChoice;
 }
 
 /** The smallest that IPv6 allows, and that of Tailscale. */
 const MIN_MTU = 1280;
 const JOIN = 'Attach all servers to one private network at their vendor, or join them with WireGuard';
+const UNUSED_WIREGUARD =
+  'The servers have WireGuard, but it does not carry full-size packets between all of them. So the cluster uses another network, and does not encrypt its traffic there. To use WireGuard, link each server to every other, with the same MTU.';
 
 const namesOf = (peers: readonly Peer[]): string => peers.map(({ login }) => login.name).join(', ');
 export const isNew = ({ privateAddress }: Peer): boolean => privateAddress === undefined;
 
+type CardsOf = (peer: Peer) => Card[];
+
+const cardsIn =
+  (kind: NetworkKind | undefined): CardsOf =>
+  ({ facts }) =>
+    privateCards(facts).filter(({ isWireGuard }) => kind === undefined || isWireGuard === (kind === 'wireGuard'));
+
+const fits = ({ obstacles }: Network): boolean => obstacles.length === 0;
+const describeCards = ({ cards }: Network): string =>
+  [...cards.values()].map(({ address, name }) => `${address} on ${name}`).join(', ');
+
+/** A kind that the user has chosen is never replaced by the other. Without one, the first network that fits is taken. */
+export function chooseNetwork(peers: readonly Peer[], link: LinkBetween, kind?: NetworkKind): Network {
+  const chosen = findNetwork(peers, link, cardsIn(kind));
+  const hasWireGuard = (peer: Peer): boolean => cardsIn('wireGuard')(peer).length > 0;
+  if (kind !== undefined || !fits(chosen) || !peers.every(isNew) || !peers.every(hasWireGuard)) return chosen;
+  const wireGuard = findNetwork(peers, link, cardsIn('wireGuard'));
+  if (!fits(wireGuard)) return { ...chosen, obstacles: [warning(UNUSED_WIREGUARD)] };
+  const vendor = findNetwork(peers, link, cardsIn('vendor'));
+  return fits(vendor)
+    ? { ...chosen, choice: { wireGuard: describeCards(wireGuard), vendor: describeCards(vendor) } }
+    : chosen;
+}
+
 /** Finds the private address of each server, such that all reach each other from and at these addresses. */
-export function chooseNetwork(peers: readonly Peer[], link: LinkBetween): Network {
-  const without = peers.filter((peer) => isNew(peer) && privateCards(peer.facts).length === 0);
+function findNetwork(peers: readonly Peer[], link: LinkBetween, cardsOf: CardsOf): Network {
+  const without = peers.filter((peer) => isNew(peer) && cardsOf(peer).length === 0);
   const others = peers.filter((peer) => !without.includes(peer));
   const tried = others
     .filter(isNew)
-    .flatMap((hub) => privateCards(hub.facts).map((card) => around(others, hub, card, link)));
+    .flatMap((hub) => cardsOf(hub).map((card) => around(others, hub, card, link, cardsOf)));
   const [best] = tried.toSorted((a, b) => a.apart.length - b.apart.length);
   const { cards = new Map<Peer, Card>(), apart = [] } = best ?? {};
   const joined = others.filter((peer) => !apart.includes(peer));
@@ -54,14 +82,14 @@ export function chooseNetwork(peers: readonly Peer[], link: LinkBetween): Networ
 }
 
 /** The network of one interface: each server uses the source address from which it reaches that interface. */
-function around(peers: readonly Peer[], hub: Peer, card: Card, link: LinkBetween) {
+function around(peers: readonly Peer[], hub: Peer, card: Card, link: LinkBetween, cardsOf: CardsOf) {
   const cards = new Map([[hub, card]]);
   const reaches = (from: Peer, to: Peer, all: ReadonlyMap<Peer, Card>): boolean =>
     !isNew(to) || link(from, to, all.get(to)?.address ?? '')?.source === all.get(from)?.address;
   const apart = peers.filter((peer) => {
     if (peer === hub) return false;
     const source = link(peer, hub, card.address)?.source;
-    const own = privateCards(peer.facts).find(({ address }) => address === source);
+    const own = cardsOf(peer).find(({ address }) => address === source);
     if (own === undefined || own.address !== (peer.privateAddress ?? source)) return true;
     const all = new Map([...cards, [peer, own]]);
     if (![...cards.keys()].every((other) => reaches(peer, other, all) && reaches(other, peer, all))) return true;

@@ -18,6 +18,8 @@ cat /var/lib/deis-server/cluster | say cluster
 ip -o -4 address show up scope global | while read -r _ card _ address _; do
   echo "${address%/*} $card $(cat "/sys/class/net/$card/mtu")"
 done | say address
+# WireGuard outside the kernel has an ordinary tunnel, which only wg recognizes.
+{ ip -o link show type wireguard | awk -F ': ' '{ print $2 }'; wg show interfaces | tr ' ' '\n'; } | say wireguard
 ip -o -4 route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p' | say gateway
 ss -Hlntup | awk '{ n = split($5, part, ":"); split($7, user, "\""); print $1, part[n], user[2] }' | sort -u | say port
 sshd -T -C "user=${SUDO_USER:-root},host=localhost,addr=127.0.0.1" |

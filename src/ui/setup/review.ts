@@ -18,6 +18,7 @@ import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
+import { askForNetwork } from '../servers/askForNetwork';
 import { count } from '../words';
 import { canHaveHttps, withHttps } from './newHttps';
 
@@ -39,6 +40,10 @@ export async function review(
     const chosen = await showObstacles(spec, blocking, preview.isPlatformRuledOut && !isSimulated(spec));
     if (chosen === PLAN) await documents.show(`Plan for ${spec.prefix}`, preview.markdown);
     return chosen === SWARM ? 'swarm' : undefined;
+  }
+  if (preview.networkChoice !== undefined) {
+    const network = await askForNetwork(preview.networkChoice);
+    return network && (await review(operator, documents, { ...asked, network }));
   }
   const answer = await documents.showWhile(`Plan for ${spec.prefix}`, preview.markdown, () => confirm(spec, preview));
   if (answer === undefined) return undefined;

@@ -1,4 +1,5 @@
 import type { ImageRef } from '../machines/cloud';
+import type { NetworkKind } from '../machines/servers';
 import type { ServerLogin } from '../machines/serverLogin';
 import type { ProviderName } from '../machines/providers';
 
@@ -31,6 +32,8 @@ export interface ClusterSpec {
   readonly instances: number;
   /** On servers of the user: one for each node. The journal keeps them with its nodes. */
   readonly servers?: readonly ServerLogin[];
+  /** The private network of those servers. Absent: the first that connects them all. */
+  readonly network?: NetworkKind;
   /** Absent: the dashed sslip.io name of the reserved IP, or else of the first node's public address. */
   readonly domain?: string;
   /** One address that moves to a healthy node, if the provider has such addresses. Absent: false. */

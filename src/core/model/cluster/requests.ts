@@ -1,3 +1,4 @@
+import type { NetworkChoice } from '../machines/servers';
 import type { Account, Region, Size } from '../machines/cloud';
 import type { ClusterSpec } from './cluster';
 import type { Approver } from '../gate';
@@ -87,6 +88,7 @@ export interface PlanPreview {
   readonly monthly: number;
   /** What the user may leave closed in the firewall: "80 and 443", and what for. Absent: there is no such choice. */
   readonly ports?: { readonly list: string; readonly purpose: string };
+  readonly networkChoice?: NetworkChoice;
   /** An obstacle is the platform's own: another platform may work. */
   readonly isPlatformRuledOut: boolean;
 }

@@ -14,3 +14,9 @@ export const WHEN_A_NODE_DIES =
 
 /** A server's own firewall lets connections with this mark through. */
 export const SERVER_OPEN_MARK = '0x08000000';
+
+/** `vendor` is any private network that is not WireGuard. */
+export type NetworkKind = 'wireGuard' | 'vendor';
+
+/** Both kinds connect all servers of a new cluster. Each text lists the servers' addresses in it. */
+export type NetworkChoice = Readonly<Record<NetworkKind, string>>;

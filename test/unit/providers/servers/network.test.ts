@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { publicAddressOf } from '../../../../src/providers/servers/addresses';
-import { chooseNetwork, type LinkBetween, type Peer } from '../../../../src/providers/servers/network';
+import { chooseNetwork, type LinkBetween, type Network, type Peer } from '../../../../src/providers/servers/network';
 import { probed } from './probed';
 
 /** Addresses that differ only in their last part reach each other. */
@@ -78,6 +78,47 @@ describe('The private network of servers', () => {
       addresses: ['10.0.0.1', '10.0.0.2', '10.0.0.3'],
       problems: '',
     });
+  });
+});
+
+describe('Servers with WireGuard', () => {
+  const server = (n: number, vendor = `10.0.0.${n}`, tunnel = `10.8.0.${n}`): Peer =>
+    probed(n, { address: [`${vendor} enp7s0 1450`, `${tunnel} mesh 1420`], wireguard: 'mesh' });
+  const both = [server(1), server(2), server(3)];
+  const addressesOf = ({ cards }: Network): string => [...cards.values()].map(({ address }) => address).join(' ');
+
+  it("keep the first network unless one is chosen, and offer the choice if the vendor's fits too", () => {
+    const unasked = chooseNetwork(both, sameSubnet);
+    assert.deepEqual([addressesOf(unasked), unasked.obstacles], ['10.0.0.1 10.0.0.2 10.0.0.3', []]);
+    assert.deepEqual(unasked.choice, {
+      wireGuard: '10.8.0.1 on mesh, 10.8.0.2 on mesh, 10.8.0.3 on mesh',
+      vendor: '10.0.0.1 on enp7s0, 10.0.0.2 on enp7s0, 10.0.0.3 on enp7s0',
+    });
+    const chosen = chooseNetwork(both, sameSubnet, 'wireGuard');
+    assert.deepEqual([addressesOf(chosen), chosen.choice], ['10.8.0.1 10.8.0.2 10.8.0.3', undefined]);
+  });
+
+  it("use the vendor's network if that is chosen, also if WireGuard comes first", () => {
+    const peers = [1, 2].map((n) =>
+      probed(n, { address: [`10.0.0.${n} eth0 1500`, `10.8.0.${n} wg0 1420`], wireguard: 'wg0' }),
+    );
+    assert.equal(addressesOf(chooseNetwork(peers, sameSubnet)), '10.8.0.1 10.8.0.2');
+    assert.equal(addressesOf(chooseNetwork(peers, sameSubnet, 'vendor')), '10.0.0.1 10.0.0.2');
+  });
+
+  it('offer no choice if only WireGuard fits, or to a server that joins a cluster', () => {
+    const apart = chooseNetwork([server(1), server(2), server(3, '10.5.0.3')], sameSubnet);
+    assert.deepEqual([addressesOf(apart), apart.choice], ['10.8.0.1 10.8.0.2 10.8.0.3', undefined]);
+    const joining = server(2);
+    const joined = chooseNetwork([{ ...server(1), privateAddress: '10.8.0.1' }, joining], sameSubnet);
+    assert.deepEqual([joined.cards.get(joining)?.address, joined.choice], ['10.8.0.2', undefined]);
+  });
+
+  it('warn if WireGuard does not connect them, and are refused if it was chosen', () => {
+    const broken = [server(1), server(2), server(3, '10.0.0.3', '10.9.0.3')];
+    const severities = ({ obstacles }: Network): boolean[] => obstacles.map(({ isWarning }) => isWarning);
+    assert.deepEqual(severities(chooseNetwork(broken, sameSubnet)), [true]);
+    assert.deepEqual(severities(chooseNetwork(broken, sameSubnet, 'wireGuard')), [false]);
   });
 });
 

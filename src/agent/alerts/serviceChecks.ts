@@ -134,7 +134,7 @@ function checkDatabaseClients(agent: Agent, isDisturbed: boolean): Check[] {
   return ['', ...agent.view.known.state.apps.map(({ name }) => name)].flatMap((subject) =>
     (['connections', 'locks'] as const).map((kind) => {
       const trouble = troubles?.find((each) => each.app === subject && each.kind === kind);
-      const problem = trouble && describeTrouble(trouble, plainName(subject));
+      const problem = trouble && describeTrouble(trouble, plainName);
       return { kind, subject, problem, isSuspended: isDisturbed || troubles === undefined };
     }),
   );

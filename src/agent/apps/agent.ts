@@ -4,7 +4,7 @@ import type { Outages } from '../cluster/outages';
 import type { ClusterView } from '../cluster/clusterView';
 import type { RedisReport } from '../cluster/redisRecord';
 import type { CopyReport } from '../cluster/databaseServerRecord';
-import type { Peers } from '../cluster/peers';
+import type { Peers, Report } from '../cluster/peers';
 import type { Builder } from '../deploy/builder';
 import type { ImageStore } from '../deploy/imageStore';
 import type { Incidents } from '../cluster/incidents';
@@ -47,6 +47,8 @@ export interface Agent {
   readonly alerts: { coversQuorum: boolean };
   /** What this node reports about the shared folders. */
   folders?: FolderReport[];
+  /** The same for the memory of its processes. */
+  memory?: Report['memory'];
   /** The fingerprints of the access keys that this node has last given to its sshd. */
   appliedKeys?: string[];
   /** Since when this node has a reboot due. */

@@ -2,6 +2,7 @@
 import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosis/failedRequest';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
+import { lacksConnection } from '../../core/deploy/diagnosis/serviceRules';
 import { FAILING_PATH } from '../../core/model/apps/checks';
 import { hideInCause } from '../../core/hiding/hideInCause';
 import type { NamedValue } from '../../core/hiding/hideValues';
@@ -10,6 +11,7 @@ import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs/logs';
 import { printerOf } from '../apps/values/hideOutput';
 import type { AppRecord } from '../cluster/appRecord';
+import { readTroubles } from '../cluster/peers';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
 import { hideTokens, isToken } from '../router/hideTokens';
@@ -89,5 +91,14 @@ export async function explainFailure(
   const sentences = [`${subject} ${describeOutcome(request)}.`, await describeCause(state, app, request, found)];
   if (found !== undefined && !isAloneWithin(MARGIN_MS.narrow))
     sentences.push('Another path failed at the same moment, so this cause may belong to that one.');
-  return { kind: FAILING_PATH, subject, text: sentences.join(' '), at: endedAt, requestKey: key };
+  const isRefused = facts.hasDatabase && lacksConnection(linesWithin(MARGIN_MS.wide));
+  const { holders } = (isRefused ? readTroubles(agent.peers, '')[0] : undefined) ?? {};
+  return {
+    kind: FAILING_PATH,
+    subject,
+    text: sentences.join(' '),
+    at: endedAt,
+    requestKey: key,
+    ...(holders && { holders }),
+  };
 }

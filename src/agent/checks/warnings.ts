@@ -5,6 +5,7 @@ import { formatUtc } from '../../core/model/apps/jobs';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/appRecord';
+import { describeHolders, namingOf } from '../cluster/connectionHolders';
 import { AgentError } from '../errors';
 import { DAY } from '../system/timing';
 import { releaseOf } from './processes';
@@ -50,10 +51,18 @@ const listDismissedFiles = (app: AppRecord): Finding[] =>
       : [],
   );
 
-export const warningsOf = (app: AppRecord): AppWarning[] =>
-  [...checksOf(app).findings, ...listDismissedFiles(app), ...warnIfStillClosed(app)].map((each) =>
-    hasDismissed(app, each) ? { ...each, isDismissed: true } : each,
-  );
+const withHolders = ({ holders, ...finding }: Finding, seen: readonly AppRecord[]): Finding =>
+  holders === undefined
+    ? finding
+    : { ...finding, text: `${finding.text} The connections were held by ${describeHolders(holders, namingOf(seen))}.` };
+
+/** The texts name only the apps that the reader has `seen`. */
+export const warningsOf = (app: AppRecord, seen: readonly AppRecord[] = [app]): AppWarning[] =>
+  [
+    ...checksOf(app).findings.map((each) => withHolders(each, seen)),
+    ...listDismissedFiles(app),
+    ...warnIfStillClosed(app),
+  ].map((each) => (hasDismissed(app, each) ? { ...each, isDismissed: true } : each));
 
 export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);
 

@@ -1,5 +1,6 @@
 /** The record of the PostgreSQL server, and what each node tells the others about its copy. */
 import * as v from 'valibot';
+import { Holders } from '../../protocol/checks';
 import { Address } from '../../protocol/schemas';
 
 /** Safe in configuration files and paths. */
@@ -41,8 +42,14 @@ export const PrimaryReport = v.object({
 });
 export type PrimaryReport = v.InferOutput<typeof PrimaryReport>;
 
-/** `app` is empty for all apps together. `kind` is `connections`, `locks` or `idleTransactions`. */
-const AppTrouble = v.object({ app: v.string(), kind: v.string(), count: v.number(), most: v.optional(v.number()) });
+/** `app` is empty for all apps together, and then it has `holders`. `kind` is `connections`, `locks` or `idleTransactions`. */
+const AppTrouble = v.object({
+  app: v.string(),
+  kind: v.string(),
+  count: v.number(),
+  most: v.optional(v.number()),
+  holders: v.optional(Holders),
+});
 export type AppTrouble = v.InferOutput<typeof AppTrouble>;
 
 export const CopyReport = v.object({

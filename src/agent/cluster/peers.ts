@@ -60,6 +60,8 @@ const Report = v.object({
   incidents: v.optional(v.array(Incident)),
   requests: v.optional(v.array(RecentSummary)),
   folders: v.optional(v.array(FolderReport)),
+  /** One entry for each process. Agents before version 11 leave it out. */
+  memory: v.optional(v.array(v.object({ app: v.string(), mb: v.number() }))),
   database: v.optional(CopyReport),
   redis: v.optional(RedisReport),
   /** `coversQuorum`: the node has a quorum or has reported its loss, so the nodes that reach it need not report one. */

@@ -53,6 +53,7 @@ async function readReport(agent: Agent): Promise<Report> {
     incidents: agent.incidents.list,
     requests: agent.traffic.summarize(),
     folders: agent.folders,
+    memory: agent.memory,
     database: agent.database,
     redis: agent.redis,
     alerts: agent.alerts,

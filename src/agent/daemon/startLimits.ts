@@ -2,6 +2,7 @@
 import type { Agent } from '../apps/agent';
 import { reservedMbOfAll } from '../../core/model/data/redis';
 import { log, repeat, SECOND } from '../system/timing';
+import { reportMemory } from '../limits/appMemory';
 import { readBudget, readNodeKind } from '../limits/budget';
 import { DiskGuard } from '../limits/disk';
 import type { KernelLimits } from '../limits/kernelLimits';
@@ -10,13 +11,15 @@ import { ProcessIdGuard } from '../limits/processIds';
 import { ProcessorGuard } from '../limits/processor';
 import { findWorkloads, type Report } from '../limits/workloads';
 
-export function startLimits({ containers, incidents, view }: Agent, limits: KernelLimits): void {
+export function startLimits(agent: Agent, limits: KernelLimits): void {
+  const { containers, incidents, view } = agent;
   const kind = readNodeKind();
   const report: Report = (process, incident, detail) => {
     if (process === undefined) log(`A build or a one-off command: ${incident}. ${detail}`);
     else incidents.add(process, incident, detail);
   };
-  const guards = [new MemoryGuard(report, kind), new ProcessIdGuard(report), new ProcessorGuard(report)];
+  const memoryGuard = new MemoryGuard(report, kind);
+  const guards = [new ProcessIdGuard(report), new ProcessorGuard(report)];
 
   repeat('limits', SECOND, () => {
     const workloads = findWorkloads(containers.list);
@@ -24,6 +27,7 @@ export function startLimits({ containers, incidents, view }: Agent, limits: Kern
     const redisMb = reservedMbOfAll(redis?.stores);
     const budget = readBudget(kind, view.known.members.length, workloads, databaseServer !== undefined, redisMb);
     limits.budget = budget;
+    agent.memory = reportMemory(memoryGuard.run(workloads, budget));
     for (const guard of guards) guard.run(workloads, budget);
     return Promise.resolve();
   });

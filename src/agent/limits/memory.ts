@@ -79,7 +79,8 @@ export class MemoryGuard {
     this.#advice = `Look for a leak, run fewer processes, or ${adviseMoreMemory(kind)}.`;
   }
 
-  run(workloads: readonly Workload[], budget: Budget): void {
+  /** Returns what it has measured. */
+  run(workloads: readonly Workload[], budget: Budget): Measured[] {
     const all = this.#measure(workloads);
     for (const each of all) if (each.id !== BUILD && !each.tracked.isKilled) this.#checkOwnLimit(each);
     // What a killed process still holds is about to be free.
@@ -100,6 +101,7 @@ export class MemoryGuard {
         worst,
         `It had grown to ${formatSize(worst.used)}, and the apps on its node ${cause}. ${this.#advice}`,
       );
+    return all;
   }
 
   #findShortage(confined: Measured[], fairShare: number, budget: Budget) {

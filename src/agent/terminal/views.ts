@@ -3,7 +3,7 @@ import { nameDrift, summarizeFile } from '../../core/deploy/file/drift';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { withoutDismissed } from '../../core/model/apps/checks';
 import { modesForPrograms, nameModes } from '../../core/model/apps/modes';
-import { joinNames } from '../../core/model/format';
+import { formatMb, joinNames } from '../../core/model/format';
 import { describeIncident } from '../../core/model/apps/health';
 import { internalAddress } from '../../core/model/cluster/names';
 import { describeFailedRequests } from '../../core/model/apps/traffic';
@@ -12,6 +12,7 @@ import type { App, Release } from '../../protocol';
 import { withDatabase } from '../apps/values/databaseValues';
 import { printerOf } from '../apps/values/hideOutput';
 import { scaleWithoutPause } from '../apps/releases/pause';
+import { namingOf } from '../cluster/connectionHolders';
 import { readTroubles } from '../cluster/peers';
 import { settingsOf } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
@@ -99,6 +100,8 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
   const jobs = showJobs(app);
   const domains = showDomains(app);
   const backups = showBackups(state, record);
+  const ofAllApps = record.database?.url === undefined ? [] : readTroubles(agent.peers, '');
+  const troubles = [...readTroubles(agent.peers, app.name), ...ofAllApps];
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),
@@ -108,9 +111,10 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     changeInProgress: app.busyWith ?? null,
     modes: modesForPrograms(app.modes),
     scale: app.scale,
+    memoryMb: app.memoryMb ?? null,
     processes: app.processes.map(({ node, ...process }) => ({ ...process, node: hostnameOf(node) })),
     warnings: [
-      ...readTroubles(agent.peers, app.name).map(warnOfTrouble),
+      ...troubles.map((trouble) => warnOfTrouble(trouble, namingOf(state.apps))),
       ...listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
     ],
     jobs: jobs.json,
@@ -137,6 +141,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...(app.busyWith === undefined ? [] : [`Change in progress: ${app.busyWith}`]),
       `Processes: ${describeScale(app.scale)}`,
       ...asTable(processes).map((line) => `  ${line}`),
+      ...(app.memoryMb === undefined ? [] : [`Memory: ${formatMb(app.memoryMb)}, for all its processes together`]),
       ...describeModes(app),
       ...section('Warnings', info.warnings),
       ...section('Certificates', domains.certificates),

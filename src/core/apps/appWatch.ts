@@ -7,6 +7,7 @@ import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
 import { localPortOf } from './appAddresses';
+import { SteadyMemory } from './steadyMemory';
 import { processName } from '../model/apps/processes';
 
 /** One small request to each cluster. */
@@ -26,6 +27,7 @@ interface Known {
   readonly plain: Map<string, { readonly names: string[]; readonly mark: string }>;
   /** When the tree last asked for the details of an app. */
   readonly askedAt: Map<string, number>;
+  readonly memory: SteadyMemory;
   /** Counts the refreshes, each of which outdates the details. */
   changes: number;
 }
@@ -80,6 +82,7 @@ export class AppWatch extends ClusterPoller {
       details: new Map(),
       plain: new Map(),
       askedAt: new Map(),
+      memory: new SteadyMemory(),
       changes: 0,
     };
     this.#known.set(clusterId, known);
@@ -92,7 +95,8 @@ export class AppWatch extends ClusterPoller {
     try {
       const run = await this.deps.open(cluster.id, signal);
       const listed = (await run.platform.apps.list(run)).sort((a, b) => (a.id < b.id ? -1 : 1));
-      const apps = await this.#withPlainValues(run, cluster, listed);
+      const steady = known.memory.apply(listed, this.deps.time.now(), (app) => markOf(cluster, app));
+      const apps = await this.#withPlainValues(run, cluster, steady);
       const open = apps.filter(({ id }) => this.#isOpen(known, id));
       await Promise.all(open.map((app) => this.#readDetails(run, cluster, app)));
       const localPort = localPortOf(run);

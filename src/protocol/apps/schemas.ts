@@ -110,6 +110,8 @@ export const App = v.object({
   /** The wanted number for every type of the current release. Empty before the first deploy. */
   scale: v.record(v.string(), v.number()),
   processes: v.array(Process),
+  /** What they use together. Absent if none runs, or a node does not tell. */
+  memoryMb: v.optional(v.number()),
   /** The domains that were added to the app, which excludes APP.domain. The primary one is first. */
   domains: v.array(v.string()),
   /** One for APP.domain and for each of its own. Absent at an agent without HTTPS. */

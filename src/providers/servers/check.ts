@@ -117,7 +117,11 @@ async function tryDatagrams(peers: readonly Reached[], signal: AbortSignal): Pro
 }
 
 /** Each new server listens, and all the others call it at each of its private addresses. */
-async function tryLinks(peers: readonly Reached[], software: ServerSoftware, signal: AbortSignal): Promise<LinkBetween> {
+async function tryLinks(
+  peers: readonly Reached[],
+  software: ServerSoftware,
+  signal: AbortSignal,
+): Promise<LinkBetween> {
   const listeners = new Map(
     await Promise.all(
       peers

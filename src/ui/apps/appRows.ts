@@ -12,7 +12,7 @@ import {
   type AppRelease,
   type ClusterApps,
 } from '../../core/model/cluster/apps';
-import { joinNames } from '../../core/model/format';
+import { formatMb, joinNames } from '../../core/model/format';
 import { internalAddress } from '../../core/model/cluster/names';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
@@ -139,6 +139,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   const port = operator.apps.appsOf(cluster.id)?.localPort;
   const hostOf = (name: string) => cluster.domain && `${name}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
   const isBuilding = operator.deploys.building(cluster.id).includes(app.id);
+  const memory = app.memoryMb === undefined ? undefined : formatMb(app.memoryMb);
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
     label: app.id,
@@ -155,6 +156,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeVisibility(app),
       ...(app.isPaused === true ? ['paused'] : []),
       ...(app.differsFromFile ? [`differs from ${APP_FILE} in ${joinNames(app.differsFromFile)}`] : []),
+      ...(memory === undefined ? [] : [memory]),
     ].join(' · '),
     icon: isBuilding
       ? BUILDING_ICON
@@ -172,6 +174,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
+      ['Memory', memory && `about ${memory}, for all its processes together`],
       ['Owner', app.owner === '' ? undefined : app.owner],
       ['Address', describeAddress(app, hostOf)],
       ['HTTPS', explainHttps(cluster, app)],

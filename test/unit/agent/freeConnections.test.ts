@@ -365,12 +365,13 @@ describe('An app that has leaked its connections', () => {
 
   it('has the limit and the cure named for a failed request', () => {
     const app = { name: 'shop', hosts: [], configNames: [], hasDatabase: true, hasRedis: false, commands: new Map() };
+    const adviceFor = (line: string): string => diagnoseRequest([line], app)?.advice ?? '';
+    assert.match(adviceFor('too many connections for role "app_shop"'), /connections.*deis ps:restart -a shop/);
     for (const line of [
-      'too many connections for role "app_shop"',
       'psycopg.OperationalError: connection to server at "10.0.0.1", port 5432 failed: FATAL:  sorry, too many clients already',
       "  code: '53300',",
     ])
-      assert.match(diagnoseRequest([line], app)?.advice ?? '', /connections.*deis ps:restart -a shop/, line);
+      assert.match(adviceFor(line), /^(?!.*shop)All connections.*the apps that hold the most/, line);
     assert.equal(diagnoseRequest(['order 53300 is paid'], app), undefined);
   });
 });

@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
 import { parseContents } from '../../../src/agent/backups/contents';
 import { describeCluster } from '../../../src/agent/backups/saveApps';
-import { createAppRecord } from '../../../src/agent/cluster/appRecord';
+import { createAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
 import { createGitRecord, keysOf, updateGit, type GitRecord } from '../../../src/agent/cluster/gitRecord';
 import { readState } from '../../../src/agent/cluster/state';
 import { createGitHandler } from '../../../src/agent/daemon/gitSocket';
@@ -58,6 +58,22 @@ describe('A key for some apps', () => {
     assert.doesNotMatch((await deis('domains:remove guess.test')).stderr, /PARTNER/);
     assert.doesNotMatch(await refusalOf('pg:dump'), /shop/);
     assert.match(await refusalOf('config:set', 'A=${{database.shop.url}}'), /which staging does not have/);
+  });
+
+  it("learns that other apps hold the database's connections, but not which", async (t) => {
+    const { cluster, nodes, node, limit, stdoutOf } = await staging(t);
+    await cluster.onAgent(() => updateApp('staging', (app) => ({ ...app, database: { url: 'postgres://a:b@db/a' } })));
+    const holders = [
+      { app: 'shop', count: 27 },
+      { app: 'shop-api', count: 21 },
+      { app: 'staging', count: 2 },
+    ];
+    node.report.database = { appTroubles: [{ app: '', kind: 'connections', count: 50, most: 50, holders }] };
+    await nodes.pass(5);
+    assert.match(await stdoutOf('info'), /use 50 of the 50.*held by other apps \(48\), staging \(2\)\./);
+    assert.doesNotMatch(await stdoutOf('info --json'), /shop/);
+    await limit(null);
+    assert.match(await stdoutOf('info -a staging'), /held by shop \(27\), shop-api \(21\), staging \(2\)\./);
   });
 
   it('needs all apps of a site to change that site', async (t) => {

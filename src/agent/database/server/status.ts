@@ -91,7 +91,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     warnings: [
       ...(server.isSetUp && leader !== undefined ? warnOfWrites(current.length - 1, awaited, behind, areAllUp) : []),
       ...warnOfDisks(all, isReadOnly),
-      ...(leader?.appTroubles ?? []).map(warnOfTrouble),
+      ...(leader?.appTroubles ?? []).map((trouble) => warnOfTrouble(trouble)),
       ...all.flatMap(warnOfCopy),
     ],
   };

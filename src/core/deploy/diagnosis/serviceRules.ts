@@ -47,16 +47,24 @@ export const lacksOwnConnection = (lines: readonly string[]): boolean => lines.s
 /** The same for any limit. */
 export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => ANY_LIMIT.test(line));
 
+/** The app that is refused may hold none of them. */
+const SHARED_LIMIT = advise(
+  'All connections of the database are taken, and all apps of the cluster share them.',
+  `Make the pools smaller in the apps that hold the most, run fewer of their processes, or restart one that leaks. The cluster's Databases row and "deis info" name those apps.`,
+);
+
 const noConnection = rule([ANY_LIMIT], (_, { text, app, isRequest }) =>
-  advise(
-    text.includes(OWN_LIMIT)
-      ? `${app?.name ?? 'The app'} has taken all the database connections that it may have.`
-      : 'All connections of the database are taken.',
-    // A change that fails has tried all that a restart would do.
-    isRequest === true
-      ? `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes.`
-      : 'Make the pools smaller, or run fewer processes.',
-  ),
+  app?.hasDatabase === true && !text.includes(OWN_LIMIT)
+    ? SHARED_LIMIT
+    : advise(
+        text.includes(OWN_LIMIT)
+          ? `${app?.name ?? 'The app'} has taken all the database connections that it may have.`
+          : 'All connections of the database are taken.',
+        // A change that fails has tried all that a restart would do.
+        isRequest === true
+          ? `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes.`
+          : 'Make the pools smaller, or run fewer processes.',
+      ),
 );
 
 export const SERVICE_RULES = [noConnection, dirtyMigration, refusedOrigin, blockedMail];

@@ -15,6 +15,8 @@ export interface App {
   readonly owner: string;
   /** The number of processes by type: `{ web: 2 }`. */
   readonly structure: Readonly<Record<string, number>>;
+  /** What its processes use together. The watch of the apps follows only clear changes of it. */
+  readonly memoryMb?: number;
   /** The newest of each kind in the last hour, newest first. */
   readonly incidents?: readonly AppIncident[];
   /** All processes of a type fail their health check or keep ending. */

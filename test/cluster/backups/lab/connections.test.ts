@@ -87,7 +87,11 @@ describe('The connections of an app', () => {
     await share();
     assert.match(await psql(shop, own(shop), []), /too many connections for role/);
     await hold(other, 2);
-    assert.deepEqual((await share()).at(-1), { app: '', kind: 'connections', count: 8, most: 8 });
+    const holders = [
+      { app: 'shop', count: 6 },
+      { app: 'a'.repeat(40), count: 2 },
+    ];
+    assert.deepEqual((await share()).at(-1), { app: '', kind: 'connections', count: 8, most: 8, holders });
     assert.equal(
       await psql(other, await choose(other), ['SELECT current_user, session_user']),
       `${other}|${spareRoleOf(other)}`,

@@ -5,6 +5,8 @@ import { changeApp } from '../../../../src/agent/apps/changes/change';
 import { FailureWatch } from '../../../../src/agent/checks/failureWatch';
 import { warningsOf } from '../../../../src/agent/checks/warnings';
 import { readApp, updateApp } from '../../../../src/agent/cluster/appRecord';
+import { readState } from '../../../../src/agent/cluster/state';
+import { describeLiveApps } from '../../../../src/agent/daemon/status';
 import type { GoodAnswers } from '../../../../src/agent/router/goodAnswers';
 import { transport } from '../../../../src/agent/system/http';
 import { repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
@@ -85,6 +87,31 @@ describe('A path that fails', () => {
     assert.match(await warnings(), /^POST \/signup fails with error 500\. A table that shop needs does not exist\./);
     await visit('POST /signup', 200);
     assert.equal(await warnings(), '');
+  });
+
+  it('names the apps that have held the connections, to those who may see them', async (test) => {
+    const { cluster, visit, warnings } = await withShop(test);
+    await cluster.release('staging');
+    const holders = [
+      { app: 'staging', count: 48 },
+      { app: 'shop', count: 2 },
+    ];
+    const appTroubles = [{ app: '', kind: 'connections', count: 50, most: 50, holders }];
+    cluster.nodes[1].report.database = { ...PRIMARY, appTroubles };
+    await visit('GET /', 500, 'error: remaining connection slots are reserved for roles with the SUPERUSER attribute');
+    await warnings();
+    cluster.nodes[1].report.database = PRIMARY;
+    await cluster.pass(5);
+
+    const state = await cluster.run(() => readState());
+    const seenWith = (...names: string[]) => {
+      const apps = state.apps.filter(({ name }) => names.includes(name));
+      return describeLiveApps(cluster.nodes[0].agent, { ...state, apps }).find(({ name }) => name === 'shop')?.warnings;
+    };
+    const [{ text } = assert.fail()] = seenWith('shop', 'staging') ?? [];
+    assert.match(text, /held by staging \(48\), shop \(2\)\.$/);
+    assert.doesNotMatch(text, /its pools|Restart App/);
+    assert.match(JSON.stringify(seenWith('shop')), /^(?!.*staging).*held by other apps \(48\), shop \(2\)/);
   });
 
   it('keeps its warning without further requests or writes, until the next release', async (test) => {

@@ -22,16 +22,18 @@ describe('The apps that the tree shows', () => {
   let shop: ReturnType<FakeController['add']>;
   let watch: AppWatch;
   let certificates: Certificate[];
+  let memoryMb: number;
   beforeEach(() => {
     [time, controller, units, changes, isLoggedIn] = [new FakeTime(), new FakeController(), [], 0, true];
     certificates = [];
+    memoryMb = 100;
     shop = controller.add('shop', 1);
     shop.config = { TOKEN: 'secret' };
     const api = controller.api.open({} as never, '');
     const apps: Partial<PlatformApps> = {
       list: () =>
         isLoggedIn
-          ? api.listApps().then((all) => all.map((app) => ({ ...app, certificates })))
+          ? api.listApps().then((all) => all.map((app) => ({ ...app, certificates, memoryMb })))
           : Promise.reject(new ClusterError('Log in.', { code: 'loginRejected' })),
       readDetails: (_run, app) => readDetails(api, app, createClock()),
       readConfig: (_run, app) => api.getConfig(app),
@@ -56,6 +58,17 @@ describe('The apps that the tree shows', () => {
     handle.dispose();
     await time.advance(60_000);
     assert.equal(controller.calls.length, 7);
+  });
+
+  it('Memory is news only after a clear change, and at most once a minute', async () => {
+    const after = async (seconds: number, ...readings: number[]) => {
+      for (memoryMb of readings) await time.advance(seconds * 1000);
+      return [watch.appsOf('c')?.apps[0]?.memoryMb, changes];
+    };
+    watch.watch();
+    assert.deepEqual(await after(30, 100, 111, 92, 104, 87, 113), [100, 1]);
+    assert.deepEqual(await after(10, 180, 90, 170, 95), [180, 2]);
+    assert.deepEqual(await after(30, 95), [95, 3]);
   });
 
   it('Values with http:// are named once their address has a certificate, and are read once for each release', async () => {

@@ -144,6 +144,8 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
   else if (pathname === '/traffic')
     reply.write(JSON.stringify(await readOwnTraffic(agent, v.parse(TrafficQuery, query))));
   else if (pathname === '/failures') reply.write(JSON.stringify(listFailures(agent, v.parse(AppName, query))));
+  else if (pathname === '/slow')
+    reply.write(JSON.stringify(agent.traffic.find(v.parse(AppName, query))?.slow.list ?? []));
   else if (pathname === '/refusals') reply.write(JSON.stringify(await hasOwnRefusal(v.parse(RefusalQuery, query))));
   else if (pathname === '/goodAnswers')
     reply.write(JSON.stringify(await agent.router.readGoodAnswers(v.parse(v.array(RequestKey), query))));

@@ -8,9 +8,10 @@ import { messageOf } from '../../core/model/errors';
 import type { Agent } from '../apps/agent';
 import { readDisk } from '../system/files';
 import { log, MINUTE, repeat, SECOND, sleep } from '../system/timing';
-import { VITALS, COUNT_DELAY_MS } from '../../core/model/apps/traffic';
+import { VITALS, COUNT_DELAY_MS, SLOW_PROCESS } from '../../core/model/apps/traffic';
 import { parseMeminfo } from '../../core/parse/proc';
 import { incidentLines } from '../apps/logs/ownLogs';
+import { routeOf } from '../checks/failingPaths';
 import { addCounts, type RequestCounts, parseRouterLine, ROUTER_LOG } from '../router/counting';
 import { LogCollector } from '../traffic/logCollector';
 import { LossWatch } from '../traffic/lossWatch';
@@ -43,13 +44,22 @@ function countRequests({ router, traffic }: Agent): () => Promise<void> {
 
   let problem = '';
   const socket = createSocket({ type: 'udp4', recvBufferSize: MB }, (message) => {
-    const { app = '', processId = '', counts, failure, failed } = parseRouterLine(message.toString('latin1')) ?? {};
+    const {
+      app = '',
+      processId = '',
+      counts,
+      failure,
+      failed,
+      slow,
+    } = parseRouterLine(message.toString('latin1')) ?? {};
     if (counts !== undefined) add(app, counts);
     const version = router.versionOf(processId);
     try {
       if (failed !== undefined && version !== undefined)
         traffic.find(app)?.failed.add({ ...failed, processId, version });
+      if (slow !== undefined) traffic.find(app)?.slow.add(routeOf(slow.request), slow.ms);
       if (failure !== undefined) traffic.addRouterLine(app, failure, version);
+      else if (slow !== undefined) traffic.addRouterLine(app, slow.text, version, SLOW_PROCESS);
     } catch (error) {
       if (problem !== messageOf(error)) log(`router's log: ${messageOf(error)}`);
       problem = messageOf(error);

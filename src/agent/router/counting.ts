@@ -1,7 +1,7 @@
 /**
  * How HAProxy counts requests. A log line for each would slow the router down, so it adds them up in a table, which the agent reads.
  *
- * It sends a line for a failure, and for each request that the table misses: one whose visitor has left, and one that a process ends after
+ * It sends a line for a failure, for a slow answer, and for each request that the table misses: one whose visitor has left, and one that a process ends after
  * a reload, when its table can no longer be read.
  */
 
@@ -14,10 +14,15 @@ import { hideTokens } from './hideTokens';
 export const ROUTER_LOG = { address: '127.0.0.1', port: 5014 } as const;
 /** For each app and router. */
 export const FAILURE_LINES = { max: 50, perMs: 10 * SECOND } as const;
+/** A request is slow if the headers of its answer take longer. */
+const SLOW_MS = 2 * SECOND;
+/** The lines about such requests that HAProxy sends in the same time. Only the agent can tell which of them are long polls. */
+const SLOW_LINES = 200;
+const STREAM_TYPES = 'text/event-stream application/x-ndjson application/grpc multipart/x-mixed-replace';
 /** A visitor who leaves sooner has more likely clicked on than given up. */
 const PATIENCE_MS = SECOND;
-/** The indexes of the table's counters. Only the first has a rate. */
-const COUNTER = { lines: 0, requests: 1, failed: 2, totalMs: 3 } as const;
+/** The indexes of the table's counters. */
+const COUNTER = { lines: 0, requests: 1, failed: 2, totalMs: 3, slowLines: 4 } as const;
 /** The headers by which an inner frontend tells the public one about a failure. */
 const OWN_ERROR = 'deis-router-error';
 const PROCESS = 'deis-router-process';
@@ -25,7 +30,7 @@ const PROCESS = 'deis-router-process';
 const NOTE = { ownError: '1', pause: 'pause', poll: 'poll' } as const;
 
 /** Its keys are the names of apps, so they need not expire. */
-export const COUNTING_TABLE = countersTable(`store gpc(4),gpc_rate(1,${FAILURE_LINES.perMs})`);
+export const COUNTING_TABLE = countersTable(`store gpc(5),gpc_rate(5,${FAILURE_LINES.perMs})`);
 
 /** For the inner frontends. Their errors would look like the app's, and only they know which process they have asked. */
 export const MARK_FAILURE = `  http-after-response set-header ${OWN_ERROR} 1 if { status ge 500 } !{ server_status ge 500 }
@@ -51,6 +56,17 @@ function isLongPoll(note: string | undefined, path: string, headers: string): bo
   return note === NOTE.poll || POLL_PATH.test(path) || accept.includes('text/event-stream') || /\bwait=/i.test(prefer);
 }
 
+/** They end the rules for each answer that is no failure. A fast one passes only the first. */
+const NOTE_SLOW_ANSWER = `  acl answered status lt 500
+  http-after-response allow if answered !{ var(txn.ms) -m int gt ${SLOW_MS} }
+  acl endless status 101
+  acl endless res.hdr(content-type) -i -m beg ${STREAM_TYPES}
+  http-after-response allow if answered endless || answered { var(txn.note) -m str ${NOTE.poll} } !{ capture.req.hdr(0) -m beg text/html }
+  http-after-response allow if answered { sc_gpc_rate(${COUNTER.slowLines},0) ${SLOW_LINES}:${SLOW_LINES + 1} }
+  http-after-response sc-inc-gpc(${COUNTER.slowLines},0) if answered
+  http-after-response set-log-level info if answered
+  http-after-response allow if answered`;
+
 /** For the public frontend, just before `shareRules`, which choose the row of the table. */
 export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 700 format raw local0
   option dontlognull
@@ -64,7 +80,7 @@ ${NOTE_GOOD_ANSWER}
   http-after-response sc-inc-gpc(${COUNTER.requests},0) if counted
   http-after-response sc-add-gpc(${COUNTER.totalMs},0) var(txn.ms) if counted
   http-after-response set-log-level silent if counted || !{ var(txn.start) -m found }
-  http-after-response allow if { status lt 500 }
+${NOTE_SLOW_ANSWER}
   http-after-response set-var(txn.process) res.hdr(${PROCESS})
   http-after-response del-header ${PROCESS}
   http-after-response set-var(txn.note) str(${NOTE.pause}) if { status 503 } { res.hdr(retry-after) -m found }
@@ -135,6 +151,8 @@ interface RouterLine {
   readonly counts?: RequestCounts;
   /** The text for the app's log. */
   readonly failure?: string;
+  /** Present if the visitor has waited long, and not for a long poll. `text` is for the app's log, unless `failure` is. */
+  readonly slow?: { readonly request: string; readonly ms: number; readonly text: string };
   /** Present if the request has failed, and its process may be the cause. */
   readonly failed?: {
     readonly key: number;
@@ -183,11 +201,15 @@ export function parseRouterLine(line: string): RouterLine | undefined {
   const outcome = hasLeft ? 'unanswered' : outcomeOf(status, note === NOTE.ownError);
   const sent = { key: Number(key), method, path, startedAt: Number(start), endedAt: Number(start) + totalMs };
   const isOfProcess = counts.failed > 0 && outcome !== undefined && Number.isInteger(sent.key);
+  // The total time includes the answer's body, which may be a stream.
+  const waitedMs = hasLeft ? totalMs : Number(countedMs);
+  const isSlow = waitedMs > SLOW_MS && !isLongPoll(note, path, headers);
   return {
     app,
     processId: /[\da-f]{12}/.exec(servers)?.[0],
     ...(countedMs === '-' && { counts }),
     ...(isLogged && { failure }),
+    ...(isSlow && { slow: { request, ms: waitedMs, text: `${request} ${status} after ${waitedMs} ms` } }),
     ...(isOfProcess && { failed: { ...sent, outcome } }),
   };
 }

@@ -25,6 +25,7 @@ import { showDomains } from './domains';
 import { describeModes } from './modes';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
+import { showSlowPaths } from './slowPaths';
 import { asTable } from './usage';
 
 const asJson = (value: unknown): TerminalResult => ({ lines: JSON.stringify(value, undefined, 2).split('\n') });
@@ -102,6 +103,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
   const backups = showBackups(state, record);
   const ofAllApps = record.database?.url === undefined ? [] : readTroubles(agent.peers, '');
   const troubles = [...readTroubles(agent.peers, app.name), ...ofAllApps];
+  const slow = await showSlowPaths(agent, app.name, hide);
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),
@@ -117,6 +119,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...troubles.map((trouble) => warnOfTrouble(trouble, namingOf(state.apps))),
       ...listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
     ],
+    slowPaths: slow.json,
     jobs: jobs.json,
     backups: backups.json,
     valueNames: Object.keys(withDatabase(record, data).config).sort(),
@@ -144,6 +147,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...(app.memoryMb === undefined ? [] : [`Memory: ${formatMb(app.memoryMb)}, for all its processes together`]),
       ...describeModes(app),
       ...section('Warnings', info.warnings),
+      ...section('Slowest paths of the last hour', slow.lines),
       ...section('Certificates', domains.certificates),
       ...section('Scheduled jobs', jobs.lines),
       ...section('Last backups', backups.lines),

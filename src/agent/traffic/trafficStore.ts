@@ -8,7 +8,13 @@ import { now } from '../system/timing';
 import type { ClusterView } from '../cluster/clusterView';
 import type { AppRecord } from '../cluster/appRecord';
 import { isUnderstood } from '../cluster/state';
-import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine, type LogGap } from '../../core/model/apps/traffic';
+import {
+  ROUTER_PROCESS,
+  SLOW_PROCESS,
+  TRAFFIC_KEPT_MS,
+  type AppLogLine,
+  type LogGap,
+} from '../../core/model/apps/traffic';
 import type { RecentSummary } from '../cluster/peers';
 import { type RequestCounts, FAILURE_LINES } from '../router/counting';
 import { FailedRequests } from './failedRequests';
@@ -16,6 +22,7 @@ import { LogWriter, trimLog } from './logFiles';
 import { LogGaps } from './logGaps';
 import { REQUEST_TABLE } from './minuteTable';
 import { RecentRequests } from './recentRequests';
+import { SlowRequests } from './slowRequests';
 import { justAfter } from '../../core/parse/appLog';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -23,6 +30,9 @@ export const TRAFFIC_FOLDER = `${STATE_FOLDER}/traffic`;
 /** The apps get equal shares, so that none can push out the lines of another. */
 const LOG_BYTES = { all: 500 * MB, oneApp: 250 * MB } as const;
 const RECENT_LINES = 20;
+/** Each kind has its own limit, so that slow requests push out no failure. */
+const ROUTER_LINES = { [ROUTER_PROCESS]: FAILURE_LINES.max, [SLOW_PROCESS]: 10 } as const;
+type RouterProcess = keyof typeof ROUTER_LINES;
 const RECENT_CHECKS = 3;
 
 /** A new app with the name of a destroyed one gets another folder, also on a node that was off meanwhile. */
@@ -37,9 +47,10 @@ interface OpenApp {
   readonly gaps: LogGaps;
   readonly recent: RecentRequests;
   readonly failed: FailedRequests;
-  /** The last lines from the router, and the monotonic times of somewhat more. */
+  readonly slow: SlowRequests;
+  /** The last lines of each kind from the router, and the monotonic times of somewhat more. */
   readonly routerLines: AppLogLine[];
-  readonly lineTimes: number[];
+  readonly lineTimes: Record<RouterProcess, number[]>;
   /** The last notes about the cluster's own requests to the app. */
   readonly checkLines: AppLogLine[];
 }
@@ -77,8 +88,9 @@ export class TrafficStore {
         gaps,
         recent: new RecentRequests(),
         failed: new FailedRequests(),
+        slow: new SlowRequests(),
         routerLines: [],
-        lineTimes: [],
+        lineTimes: { [ROUTER_PROCESS]: [], [SLOW_PROCESS]: [] },
         checkLines: [],
       };
       this.#open.set(folder, open);
@@ -100,18 +112,21 @@ export class TrafficStore {
   }
 
   /** `version` is that of the process, if the request has reached one. HAProxy limits only the lines about requests that its table has. */
-  addRouterLine(app: string, text: string, version?: number): void {
+  addRouterLine(app: string, text: string, version?: number, process: RouterProcess = ROUTER_PROCESS): void {
     const open = this.find(app);
-    if (open === undefined || now() - (open.lineTimes.at(-FAILURE_LINES.max) ?? -Infinity) < FAILURE_LINES.perMs)
-      return;
-    if (open.lineTimes.push(now()) > FAILURE_LINES.max) open.lineTimes.shift();
+    if (open === undefined) return;
+    const times = open.lineTimes[process];
+    if (now() - (times.at(-ROUTER_LINES[process]) ?? -Infinity) < FAILURE_LINES.perMs) return;
+    if (times.push(now()) > ROUTER_LINES[process]) times.shift();
     const line = {
       time: this.#nextTime(),
-      process: ROUTER_PROCESS,
+      process,
       version: version ?? open.record.releases[0]?.version ?? 0,
       text,
     };
-    if (open.routerLines.push(line) > RECENT_LINES) open.routerLines.shift();
+    const dropped = open.routerLines.filter((each) => each.process === process).at(-RECENT_LINES);
+    if (dropped !== undefined) open.routerLines.splice(open.routerLines.indexOf(dropped), 1);
+    open.routerLines.push(line);
     open.log.append([line]);
   }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'node:test';
@@ -22,10 +23,12 @@ async function startCounting(t: TestContext, launcher?: readonly string[]) {
   lab.router.onCounts = add;
   const raw: string[] = [];
   const failures: string[] = [];
+  const slow: string[] = [];
   const versions: unknown[] = [];
   createInterface(lab.start('node', '-e', LISTEN).stderr).on('line', (line) => {
     raw.push(line);
-    const { counts, failure, processId } = parseRouterLine(line) ?? {};
+    const { counts, failure, processId, slow: late } = parseRouterLine(line) ?? {};
+    if (late) slow.push(late.request);
     if (counts) add('', counts);
     if (failure) failures.push(failure.replace(/\d+ ms/, 'N ms'));
     if (failure) versions.push(lab.router.versionOf(processId));
@@ -46,7 +49,7 @@ async function startCounting(t: TestContext, launcher?: readonly string[]) {
       await router.readCounters();
       assert.deepEqual([total.requests, total.failed, total.requests === requests || raw], [requests, failed, true]);
     });
-  return { ...lab, routes, held, raw, failures, versions, total, hasCounted };
+  return { ...lab, routes, held, raw, failures, slow, versions, total, hasCounted };
 }
 
 describe('A router counts', { timeout: 300_000 }, () => {
@@ -157,6 +160,41 @@ describe('A router counts', { timeout: 300_000 }, () => {
       leave('GET /poll', { accept: 'text/html,*/*' }),
     ]);
     await hasCounted(13, 5);
+  });
+
+  it('slow answers, but no stream or long poll, and leaves failures their own lines', async (t) => {
+    const { visit, send, held, slow, failures, raw, hasCounted, root } = await startCounting(t, await buildFastClock());
+    const download = once(send('shop.test/hang/download').end(), 'response');
+    await soon(() => assert.equal(held.length, 1));
+    held[0]?.writeHead(200).write('The first part');
+    (await download)[0].resume();
+    const pages = [
+      visit('shop.test/hang/report?token=secret'),
+      visit('shop.test/hang/order', { method: 'POST' }),
+      visit('shop.test/hang/search?timeout=5', { headers: { accept: 'text/html' } }),
+      visit('shop.test/hang/chat', { method: 'POST' }),
+      visit('shop.test/hang/poll'),
+      visit('shop.test/hang/socket.io/?transport=polling&sid=a'),
+      visit('shop.test/hang/updates', { headers: { prefer: 'wait=30' } }),
+    ];
+    const answerLate = async (count: number, seconds: number) => {
+      await soon(() => assert.equal(held.length, count));
+      await skipTo(root, seconds * SECOND);
+      for (const reply of held.splice(0)) {
+        if (reply.req.url === '/hang/chat') reply.setHeader('content-type', 'text/event-stream');
+        reply.end();
+      }
+    };
+    await Promise.all([...pages, answerLate(1 + pages.length, 3)]);
+    await visit('shop.test/500');
+    await soon(() => assert.equal(failures.length, 1));
+    assert.deepEqual(slow.toSorted(), ['GET /hang/report', 'GET /hang/search', 'POST /hang/order']);
+
+    await Promise.all([repeatedly(400, () => visit('shop.test/hang')), answerLate(400, 6)]);
+    await visit('shop.test/500');
+    await soon(() => assert.equal(failures.length, 2));
+    assert.ok(slow.length > 100 && raw.length < 300, `${raw.length} lines`);
+    await hasCounted(410, 2);
   });
 
   it('no failure for a 503 with Retry-After, also after a reload', async (t) => {

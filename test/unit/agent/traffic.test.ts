@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import { addCounts, countsBetween, FAILURE_LINES, parseRouterLine } from '../../../src/agent/router/counting';
 import { REQUEST_TABLE } from '../../../src/agent/traffic/minuteTable';
 import { judgeRequests, RecentRequests } from '../../../src/agent/traffic/recentRequests';
+import { SLOW_PROCESS } from '../../../src/core/model/apps/traffic';
 import { DAY, HOUR, MB, MINUTE } from '../../../src/core/model/measures';
 import { lineAt, MIDNIGHT, openStore, recordOf } from './fakes/trafficStore';
 
@@ -33,6 +34,7 @@ describe('The kept logs', () => {
     for (let index = 0; index < 1_000; index++) {
       open('flood').log.append([lineAt(MIDNIGHT + HOUR + index, `${index} `.padEnd(16_000))]);
     }
+    for (let index = 0; index < 200; index++) store.addRouterLine('app1', 'GET / 200', 1, SLOW_PROCESS);
     for (let index = 0; index < 200; index++) store.addRouterLine('app1', 'GET / 500');
 
     const { folder } = open('flood');
@@ -40,7 +42,20 @@ describe('The kept logs', () => {
     assert.ok(bytes > 2 * MB && bytes <= 5 * MB, `${bytes}`);
     assert.match((await search('flood', { lines: 1 })).join(), /^999 /);
     assert.deepEqual(await search('shop'), ['the only one']);
-    assert.equal((await search('app1')).length, FAILURE_LINES.max);
+    assert.equal((await search('app1', { text: '/ 500' })).length, FAILURE_LINES.max);
+    assert.equal((await search('app1', { text: '/ 200' })).length, 10);
+    assert.equal(open('app1').routerLines.length, 10 + 20);
+  });
+
+  it('have few slow paths beside them, for an hour', (t) => {
+    t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+    const { slow } = openStore(t, 'shop').open('shop');
+    for (let index = 0; index < 1_000; index++) slow.add(`GET /${index}`, 3_000 + index);
+    t.mock.timers.tick(59 * MINUTE);
+    slow.add('GET /999', 2_500);
+    assert.deepEqual([slow.list.length, slow.list[0]], [10, { request: 'GET /999', count: 2, slowestMs: 3_999 }]);
+    t.mock.timers.tick(2 * MINUTE);
+    assert.deepEqual(slow.list, [{ request: 'GET /999', count: 1, slowestMs: 2_500 }]);
   });
 
   it('last seven days, or until the node is certain that their app is destroyed', async (t) => {

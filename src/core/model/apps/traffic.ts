@@ -11,6 +11,8 @@ export const COUNT_DELAY_MS = 5 * SECOND;
 export const PROBE_AGENT = 'deis-cheap-cluster';
 /** Stands for the process in the log lines about failed requests. */
 export const ROUTER_PROCESS = 'router';
+/** The same for slow requests. */
+export const SLOW_PROCESS = 'router.slow';
 
 /** `count` periods of `stepMinutes` each. */
 export interface Steps {

@@ -5,6 +5,7 @@ import type { TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
 import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { addressesOf, ClusterView } from '../../../../src/agent/cluster/clusterView';
+import { SlowRequests } from '../../../../src/agent/traffic/slowRequests';
 import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agent/cluster/peers';
 import { createAppRecord, updateApp, type AppRecord } from '../../../../src/agent/cluster/appRecord';
 import { newId, RECORD } from '../../../../src/agent/cluster/recordStore';
@@ -48,6 +49,8 @@ export class FakeNode implements Machine {
   progress: Progress | ((app: string) => Progress) = { tags: [] };
   /** What it finds on the disks of any app's processes. */
   writtenData: unknown = [];
+  /** Those of all apps. An agent without it is too old to know the question. */
+  slow: SlowRequests | undefined = new SlowRequests();
   readonly agent: Agent;
 
   /** The address is also its id in Swarm. */
@@ -233,6 +236,7 @@ export class FakeCluster {
     if (peer === undefined || peer.isStalled) throw new IdleTimeoutError();
     if (port === PORTS.images) return await peer.registry.answer(call, undefined);
     if (line === 'GET /data') return peer.writtenData;
+    if (line === 'GET /slow' && peer.slow !== undefined) return peer.slow.list;
     if (line === 'GET /progress')
       return typeof peer.progress === 'function' ? peer.progress(query.get('app') ?? '') : peer.progress;
     if (line.startsWith(`GET ${HEALTH_PATH}`)) return {};

@@ -26,7 +26,7 @@ export interface AppTarget {
   readonly configName?: string;
   readonly job?: string;
   readonly period?: LogPeriod | undefined;
-  readonly setting?: SettingName | ModeName;
+  readonly setting?: SettingName | ModeName | 'allowedCallers';
   readonly warning?: AppWarning;
 }
 

@@ -18,6 +18,7 @@ import { withLock } from './changes/change';
 import { removePathsTo, removeStalePaths } from './paths';
 import { removeServices } from './containers/services';
 import { hasNoDomains } from './settings';
+import { newIdentity, storeSites } from './sites';
 
 const domainTaken = (domain: string, owner: string): AgentError =>
   new AgentError('taken', `${domain} belongs to the app ${owner}. Remove it there first.`);
@@ -28,7 +29,7 @@ export async function createApp(agent: Agent, app: string, signal: AbortSignal):
   const owner = state.domains.find(({ domain }) => domain === host);
   if (owner !== undefined) throw domainTaken(owner.domain, owner.app);
   await removeStalePaths(agent, app, signal);
-  if (!(await createAppRecord(app, { settings: { stickyOnCookie: true } })))
+  if (!(await createAppRecord(app, { ...newIdentity(), settings: { stickyOnCookie: true } })))
     throw new AgentError('taken', `An app named ${app} already exists. Choose another name.`);
   if (host !== undefined) await waitForRouters(agent.peers, app, ({ hosts }) => hosts.includes(host));
 }
@@ -43,6 +44,8 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
     const store = redis && state.redis?.stores.find((each) => each.app === app);
     if (store !== undefined) await updateStore(store.id, (each) => ({ ...each, wasPaused: pause !== undefined }));
     await removeInstalledOf(app);
+    // The record may have the plan from which older apps take their site.
+    await storeSites(state);
     await removeAppRecord(app);
   }).catch(ignoreMissingApp);
   await removeUnusedReleases(app);

@@ -14,6 +14,7 @@ import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { InstalledRecord } from '../cluster/installedRecord';
 import { ModesRecord } from '../cluster/modesRecord';
 import { ReleaseData } from '../cluster/releaseRecord';
+import { SITE_FIELDS } from '../cluster/siteRecord';
 import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
 import { AppsOfKey } from '../../protocol/git';
@@ -33,6 +34,8 @@ const Scale = v.record(validatedText(processTypeProblem), integer(0, LIMITS.proc
 
 const SavedApp = v.object({
   name: AppName,
+  /** Agents before version 11 saved none of them. */
+  ...SITE_FIELDS,
   /** Its references to databases are still text, and it has none of the URLs that the cluster generates. */
   release: v.pipe(
     ReleaseData,
@@ -82,8 +85,8 @@ export const allCountsOf = ({ formerScale, scale }: SavedApp): SavedApp['scale']
 const SavedKey = v.object({ line: v.string(), comment: text(100) });
 
 const Contents = v.object({
-  /** Agents before version 10 refuse format 2, which has settings that they would leave out. */
-  format: v.picklist([1, 2]),
+  /** Agents before version 10 refuse format 2, and those before 11 format 3. Each has settings that they would leave out. */
+  format: v.picklist([1, 2, 3]),
   domain: v.optional(Domain),
   trustedProxies: Networks,
   gitKeys: v.pipe(v.array(SavedKey), v.maxLength(LIMITS.gitKeys)),

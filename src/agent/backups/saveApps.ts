@@ -6,6 +6,7 @@ import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import { isWildcard } from '../../core/model/apps/wildcards';
 import { nameModes } from '../../core/model/apps/modes';
+import { siteOf } from '../../core/model/apps/sites';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
 import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/releases/pause';
@@ -60,6 +61,9 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
   const passwords = [...(state.databases ?? []), ...stores].map(({ password }) => password);
   return {
     name,
+    id: app.id,
+    site: siteOf(state.apps, app),
+    callers: app.callers,
     release,
     scale: scaleWithoutPause(app),
     formerScale: formerScaleWithoutPause(app),
@@ -91,6 +95,11 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
 const needsFormat2 = ({ domains, certificates = [], modes }: SavedApp): boolean =>
   domains.some(isWildcard) || certificates.length > 0 || modes !== undefined;
 
+function formatFor(apps: readonly SavedApp[]): Contents['format'] {
+  if (apps.some(({ callers }) => callers !== undefined)) return 3;
+  return apps.some(needsFormat2) ? 2 : 1;
+}
+
 /** It names each field, so that the provider's token and the cluster's own secrets stay out of the bucket. */
 export async function describeCluster(state: State): Promise<Contents> {
   if (!isUnderstood(state))
@@ -109,7 +118,7 @@ export async function describeCluster(state: State): Promise<Contents> {
   }
   const keys = keysOf(state.git);
   return {
-    format: apps.some(needsFormat2) ? 2 : 1,
+    format: formatFor(apps),
     domain: state.cluster?.domain,
     trustedProxies: state.cluster?.trustedProxies ?? [],
     gitKeys: keys.flatMap(({ line, comment, apps: named }) => (named === undefined ? { line, comment } : [])),

@@ -182,7 +182,7 @@ export const newAppRecord = (name: string): AppRecord => ({
 
 export const createAppRecord = (
   name: string,
-  marks: Pick<AppRecord, 'restore' | 'pause' | 'settings' | 'modes'> = {},
+  marks: Pick<AppRecord, 'restore' | 'pause' | 'settings' | 'modes' | keyof typeof SITE_FIELDS> = {},
 ): Promise<boolean> => createRecord(appName(name), { ...newAppRecord(name), ...marks });
 
 export const readApp = async (app: string): Promise<AppRecord> =>

@@ -13,6 +13,9 @@ import { keepInterruption } from '../apps/changes/keepFailure';
 import { discardOldImages } from '../apps/deploys/jointDeploy';
 import { watchLostTasks } from '../apps/containers/lostTasks';
 import { withRestart } from '../apps/releases/releases';
+import { storeSites } from '../apps/sites';
+import { ISOLATING_AGENT } from '../../core/model/apps/sites';
+import { findOlderAgents } from '../cluster/versions';
 import { storeSwarmSettings } from '../cluster/swarmSettings';
 import { readReported } from '../cluster/peers';
 import { recentEnds } from '../../protocol/recentEnds';
@@ -82,6 +85,8 @@ export class Reconciler {
       tasks,
       turn,
     );
+    // An older agent may still create the apps of a folder, and store their plan later.
+    if (findOlderAgents(this.#agent, ISOLATING_AGENT).length === 0) await storeSites(records);
     if (now() - this.#sweptAt > 10 * MINUTE) {
       await storeSwarmSettings();
       await discardOldImages(apps);

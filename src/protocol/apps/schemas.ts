@@ -20,6 +20,7 @@ import {
 } from '../rules';
 import { AppName, validatedText } from '../schemas';
 import { FolderStatus } from '../folders';
+import { Callers } from './callers';
 import { Modes } from './modes';
 
 export const Domain = validatedText(domainProblem);
@@ -147,5 +148,7 @@ export const App = v.object({
   /** It was restored, and the user has yet to say that the old cluster is gone. */
   isPaused: v.optional(v.boolean()),
   modes: v.optional(Modes),
+  /** Absent at an agent before version 11. */
+  callers: v.optional(Callers),
 });
 export type App = v.InferOutput<typeof App>;

@@ -202,7 +202,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         ...appDatabaseRows(cluster, operator, app.id),
         ...appRedisRows(cluster, app.id),
         ...folderRows(cluster, app),
-        ...appSettingsRows(cluster, app, details?.settings),
+        ...appSettingsRows(cluster, app, details),
       ];
     },
   });

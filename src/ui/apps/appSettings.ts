@@ -16,6 +16,7 @@ import { appCommand } from '../calls/frames';
 import { openWarning } from '../checks/showWarning';
 import { applyCertificateArgument, askForOwnCertificate, ownCertificateItem } from '../https/ownCertificate';
 import { addDomain } from '../router/domains';
+import { askForCallers, describeCallers, describeGaps, readCallersArgument, replaceCallers, reportCallers } from '../calls/allowedCallers';
 import { describeAppSettings } from './describeAppSettings';
 import { describeModes } from './describeModes';
 import { askAndChangeMode, changeModes, MODE_ARGUMENTS, readModeChanges, reportModes } from './modes';
@@ -31,7 +32,7 @@ import { followDomain } from '../calls/newAddresses';
 export const appSettings = appCommand(
   {
     verb: 'change the settings of',
-    allow: [...Object.keys(DEFAULT_SETTINGS), ...MODE_ARGUMENTS, 'stickyOnCookie', 'certificate'],
+    allow: [...Object.keys(DEFAULT_SETTINGS), ...MODE_ARGUMENTS, 'stickyOnCookie', 'certificate', 'allowedCallers'],
   },
   async (found, call, services) => {
     const followPrimary = async ({ primaryDomain: domain }: Partial<AppSettings>) =>
@@ -40,15 +41,17 @@ export const appSettings = appCommand(
         : undefined;
     if (call.by === 'program') {
       const changes = readChanges(call.args);
+      const callers = readCallersArgument(found, call.args);
       // First, so that an app which this call makes public has its password by then.
       const changed = await changeModes(call, found, readModeChanges(call.args));
       const ofCertificate = await applyCertificateArgument(found, call.args);
       const erased = Object.keys(changes).length > 0 ? await change(call, found, changes) : undefined;
+      const ofCallers = callers === undefined ? [] : await replaceCallers(found, callers);
       const now = await read(found);
-      const settings = { ...now.settings, ...reportModes(now.modes, changed) };
+      const settings = { ...now.settings, ...reportModes(now.modes, changed), ...reportCallers(now.callers) };
       // A program may pass the result back, and can't set this.
       delete settings.prefersHttps;
-      const warnings = [...changed.warnings, ofCertificate, erased?.warning, await followPrimary(changes)].filter(
+      const warnings = [...changed.warnings, ...ofCallers, ...(callers ? describeGaps(now.callers) : []), ofCertificate, erased?.warning, await followPrimary(changes)].filter(
         (text) => text !== undefined,
       );
       return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
@@ -66,6 +69,7 @@ export const appSettings = appCommand(
         [
           ...describeModes(current.modes),
           ...describeAppSettings(current.settings, await current.readPublicPaths()),
+          describeCallers(current.callers),
           domainsItem(current.domains),
           ownCertificateItem(current.certificates),
         ],
@@ -76,6 +80,10 @@ export const appSettings = appCommand(
     if (name === 'domains') return await addDomain(services, { ...call, target: appTarget(cluster, { name: app }) });
     if (name === 'certificate') {
       await askForOwnCertificate(found, current.certificates);
+      return undefined;
+    }
+    if (name === 'allowedCallers') {
+      await askForCallers(found, current.callers, await current.listOtherApps());
       return undefined;
     }
     if (name === 'password' || name === 'jobs' || name === 'maintenance') {
@@ -114,7 +122,7 @@ async function read({
   cluster,
   app,
 }: FoundApp): Promise<
-  SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>> & { modes: AppDetails['modes'] }
+  SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>> & { modes: AppDetails['modes']; callers: AppDetails['callers'] }
 > {
   const {
     settings,
@@ -122,6 +130,7 @@ async function read({
     certificates = [],
     configNames,
     modes,
+    callers,
   } = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.readDetails(cluster.id, app, signal));
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
@@ -129,7 +138,7 @@ async function read({
   const listApps = () => withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
   const listOtherApps = async () => (await listApps()).map(({ id }) => id).filter((id) => id !== app);
   const readPublicPaths = async () => (await listApps()).find(({ id }) => id === app)?.publicPaths ?? [];
-  return { app, settings, domains, certificates, hosts, configNames, modes, listOtherApps, readPublicPaths };
+  return { app, settings, domains, certificates, hosts, configNames, modes, callers, listOtherApps, readPublicPaths };
 }
 
 function readPaths(list: unknown): AppPath[] {

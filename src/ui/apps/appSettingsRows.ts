@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { App } from '../../core/model/cluster/apps';
-import type { AppSettings } from '../../core/model/apps/appSettings';
+import type { App, AppDetails } from '../../core/model/cluster/apps';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { describeCallers } from '../calls/allowedCallers';
 import { describeAppSettings, type DescribedSetting } from './describeAppSettings';
 import { describeModes, type DescribedMode } from './describeModes';
 import { appTarget } from '../target';
@@ -13,10 +13,10 @@ import { tooltip } from '../rows/tooltip';
 export function appSettingsRows(
   cluster: ClusterSnapshot,
   { id: app, publicPaths, modes }: App,
-  settings: AppSettings | undefined,
+  { settings, callers }: Pick<AppDetails, 'settings' | 'callers'> = {},
 ): Row[] {
   if (settings === undefined) return [];
-  const described = [...describeModes(modes), ...describeAppSettings(settings, publicPaths)];
+  const described = [...describeModes(modes), ...describeAppSettings(settings, publicPaths), describeCallers(callers)];
   const changed = described.filter(({ isDefault }) => !isDefault).length;
   return [
     new Row({
@@ -32,7 +32,7 @@ export function appSettingsRows(
   ];
 }
 
-function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting | DescribedMode): Row {
+function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting | DescribedMode | ReturnType<typeof describeCallers>): Row {
   const { name, label, description, detail, isDefault } = setting;
   const target = appTarget(cluster, { name: app, setting: name });
   return new Row({

@@ -32,7 +32,7 @@ function describeVisibility({ isPrivate }: AppSettings, publicPaths: readonly Ap
     };
   return {
     description: isPrivate ? 'private' : 'public',
-    detail: 'A private app answers only the other apps of its cluster, and the paths that they send to it.',
+    detail: 'A private app answers only its own site, its allowed callers, and the paths that lead to it.',
   };
 }
 

@@ -104,7 +104,7 @@ const SETTING_QUESTIONS: {
       paths.length === 0
         ? {
             label: 'Private',
-            detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering.`,
+            detail: `Only its own site and its allowed callers reach it, at ${internalAddress(app)}. Its domains stop answering.`,
           }
         : {
             label: 'Public through paths only',

@@ -1,7 +1,7 @@
-/** Tells the window that has deployed about the first path that fails. The user is in the browser then, and the tree may be hidden. */
+/** Tells the window that has deployed about the first call that is refused, or the first path that fails. The user is in the browser then, and the tree may be hidden. */
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { FAILING_PATH, withoutDismissed } from '../../core/model/apps/checks';
+import { FAILING_PATH, REFUSED_CALL, withoutDismissed } from '../../core/model/apps/checks';
 import { MINUTE } from '../../core/model/measures';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
@@ -20,8 +20,9 @@ export function watchForFirstError(
   results: readonly Deployed[],
 ): void {
   for (const { app } of results) stops.get(`${cluster.id}/${app}`)?.();
+  const names = results.map(({ app }) => app);
   // The deploy itself has reported an app whose first page fails.
-  const names = results.filter(({ isAnswering }) => isAnswering).map(({ app }) => app);
+  const answering = results.filter(({ isAnswering }) => isAnswering).map(({ app }) => app);
   if (names.length === 0 || !hasAbility(cluster, 'checks')) return;
 
   const start = Date.now();
@@ -30,7 +31,8 @@ export function watchForFirstError(
     // An older list has the warnings of the previous release.
     if (seenAt < start) return;
     for (const { id: app, warnings } of apps.filter(({ id }) => names.includes(id))) {
-      const warning = withoutDismissed(warnings).find(({ kind }) => kind === FAILING_PATH);
+      const find = (wanted: string) => withoutDismissed(warnings).find(({ kind }) => kind === wanted);
+      const warning = find(REFUSED_CALL) ?? (answering.includes(app) ? find(FAILING_PATH) : undefined);
       if (warning === undefined) continue;
       stop();
       showAppWarning({ core, cluster, app }, warning, 'notification').catch((error: unknown) =>

@@ -1,7 +1,7 @@
 /** Shows a warning of the checks, with what the user can do about it. */
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/apps/checks';
+import { isAboutData, labelOfWarning, OPEN_SITE, REFUSED_CALL, type AppWarning } from '../../core/model/apps/checks';
 import { isOnComputer } from '../../core/model/machines/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
@@ -10,10 +10,14 @@ import { choose, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { appTarget } from '../target';
+import { allowCall, isolateSite } from '../calls/allowedCallers';
 import { copyData } from '../calls/keepData';
 
 const COPY = 'Copy to This Computer…';
 const DISMISS = 'Dismiss…';
+const REVIEW = 'Review…';
+const KEEP_REFUSING = 'Keep Refusing';
+const ISOLATE = 'Isolate Site';
 const BRING_BACK = 'Bring Back';
 /** VS Code would cut the titles of more buttons. The dialog of the warning's row has them all. */
 const MAX_IN_NOTIFICATION = 3;
@@ -31,7 +35,7 @@ function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) 
   return mayBeValue ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;
 }
 
-async function setDismissed({ core, cluster, app }: FoundApp, what: Pick<AppWarning, 'kind'>, isDismissed: boolean) {
+async function setDismissed({ core, cluster, app }: FoundApp, what: { kind: string; subject?: string }, isDismissed: boolean) {
   await withProgress(`Changing the warnings of ${app}`, (context) =>
     core.ask(cluster.id, 'checks', 'dismissWarning', { app, ...what, isDismissed }, context),
   );
@@ -65,7 +69,34 @@ export async function openWarning(found: FoundApp, warning: AppWarning): Promise
   await showAppWarning(found, { ...warning, at: undefined }, 'notification');
 }
 
+/** Only the dialog has the button that allows the call, because a notification may cut off what that opens. */
+async function offerToAllow(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification'): Promise<void> {
+  const { kind, subject, text, offer = '', isDismissed = false } = warning;
+  if (as === 'notification' && (await showWarning(text, REVIEW)) !== REVIEW) return;
+  const first = isDismissed ? BRING_BACK : KEEP_REFUSING;
+  const allow = `Allow Calls to ${subject}`;
+  const options = { modal: true, detail: `${text}\n\n${offer}` };
+  const chosen = await showWarning(`${found.app}: ${labelOfWarning(warning)}`, options, first, allow);
+  if (chosen === allow) await allowCall(found, subject);
+  else if (chosen === first) await setDismissed(found, { kind, subject }, !isDismissed);
+}
+
+async function offerToIsolate(found: FoundApp, warning: AppWarning): Promise<void> {
+  const detail = `${warning.text}\n\nIsolating it restarts nothing. Calls from other sites are then refused, and each caller gets a warning from which you can allow it.`;
+  const second = warning.isDismissed === true ? BRING_BACK : DISMISS;
+  const chosen = await showWarning(`${found.app}: ${labelOfWarning(warning)}`, { modal: true, detail }, ISOLATE, second);
+  if (chosen === ISOLATE) await isolateSite(found);
+  else if (chosen === DISMISS) await dismiss(found, warning);
+  else if (chosen === BRING_BACK) await setDismissed(found, warning, false);
+}
+
 export async function showAppWarning(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification') {
+  if (warning.kind === REFUSED_CALL) await offerToAllow(found, warning, as);
+  else if (warning.kind === OPEN_SITE) await offerToIsolate(found, warning);
+  else await offerRemedy(found, warning, as);
+}
+
+async function offerRemedy(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification') {
   const { cluster, app } = found;
   const remedy = remedyOf(found, warning);
   const buttons = [

@@ -3,9 +3,9 @@ import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import type { ModesRecord } from '../../cluster/modesRecord';
 import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { readState, type State } from '../../cluster/state';
-import { gateChangedAt } from '../../router/gates';
+import { gateChangedAt, newKey } from '../../router/gates';
 import type { ChangeKind } from '../releases/changeKind';
-import { findPlan } from '../releases/keptPlans';
+import { appsOfSite, findPlan } from '../releases/keptPlans';
 
 /** What the app has of its own stays, unless it is from a backup and so may be outdated. Only a new app also takes over the pause. */
 function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 'backup'): AppRecord {
@@ -19,14 +19,21 @@ function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 
   return { ...app, modes: { ...modes, gateChangedAt: Math.max(Date.now(), gateChangedAt(app) + 1) } };
 }
 
-/** Those of the site's first app. If that is the new one, it was destroyed together with the plan, and the releases of the others still name it. */
-async function findSiteModes({ apps }: State, site: string, joining: string): Promise<ModesRecord | undefined> {
+/** The site's first app. If that is the new one, it was destroyed together with the plan, and the releases of the others still name it. */
+async function findHolderOfModes({ apps }: State, site: string, joining: string): Promise<AppRecord | undefined> {
   const withModes = apps.filter(({ name, modes }) => name !== joining && nameModes(modes).length > 0);
-  if (site !== joining) return withModes.find(({ name }) => name === site)?.modes;
-  for (const { modes, releases } of withModes)
-    if (hasGate(modes) && (await readRelease(releases[0])).build?.record?.site === site) return modes;
+  if (site !== joining) return withModes.find(({ name }) => name === site);
+  for (const app of withModes)
+    if (hasGate(app.modes) && (await readRelease(app.releases[0])).build?.record?.site === site) return app;
   return undefined;
 }
+
+/** The secrets of one site open no other. The owner sets a new password, or asks for the link, to get in. */
+const withOwnSecrets = ({ password, maintenance, ...others }: ModesRecord): ModesRecord => ({
+  ...others,
+  password: password && { ...password, text: newKey() },
+  maintenance: maintenance && { ...maintenance, key: newKey() },
+});
 
 /**
  * The modes with which the processes of a change start. They may have changed during the build. An app that joins a site gets that
@@ -38,11 +45,15 @@ export async function settleModes(
 ): Promise<ModesRecord | undefined> {
   const state = await readState();
   const isNew = releases.every(({ tag }) => tag === undefined);
-  const site = data.build?.record?.site ?? findPlan(state, name)?.app;
+  const members = appsOfSite(state, name);
+  // A plan still has the name of a destroyed app.
+  const site = data.build?.record?.site ?? members.find((each) => each === findPlan(state, name)?.app);
   const hasMoved = site !== name && data.build?.record?.site !== before.build?.record?.site;
   const joins = what === 'restore' || (what === 'deploy' && (isNew || hasMoved));
-  const ofSite = joins && site !== undefined ? await findSiteModes(state, site, name) : undefined;
-  if (ofSite === undefined) return state.apps.find((each) => each.name === name)?.modes;
+  const holder = joins && site !== undefined ? await findHolderOfModes(state, site, name) : undefined;
+  if (holder?.modes === undefined) return state.apps.find((each) => each.name === name)?.modes;
+  // A push of the site's code to a new app of a destroyed one's name does not join the site, but must not open that code to visitors.
+  const ofSite = members.includes(holder.name) ? holder.modes : withOwnSecrets(holder.modes);
   const origin = what === 'restore' ? 'backup' : isNew ? 'new' : 'running';
   return (await updateApp(name, (app) => inherit(app, ofSite, origin))).modes;
 }

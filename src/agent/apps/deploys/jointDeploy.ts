@@ -18,7 +18,9 @@ import { announceJobs, announcePauses, withDeploy } from './deploy';
 import { readPlannedApp } from '../releases/keptPlans';
 import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
+import { hasImage } from '../releases/releases';
 import { checkSettings } from '../settings';
+import { joinSite } from '../sites';
 import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
 import { gate } from '../changes/gate';
 import { proposeDeploy } from '../changes/proposals';
@@ -37,6 +39,7 @@ export async function prepare(
   const locking = { app: name, what: 'deploy', signal: stream.signal, isBuilding: true } as const;
   return await withLock(agent, locking, async (id, old) => {
     const change = await beginChange(id, old);
+    if (!hasImage(old)) await joinSite(agent, changes.record?.site, [name]);
     const planned = input.planned ?? (await readPlannedApp(name));
     const { data, base } = await buildRelease(agent, stream, input, asIfChanged(change, changes), {
       planned,
@@ -118,6 +121,9 @@ export async function releasePrepared(
           proposeDeploy(change, changes, { commit, tables, build }),
         ),
       );
+      // An app that runs already joins only now, and all do before the first of them starts.
+      const declared = apps.filter(({ changes }) => changes.record !== undefined);
+      await joinSite(agent, declared[0]?.changes.record?.site, declared.map(({ app }) => app));
       const released = [];
       for (const { turn, change, build } of built) {
         stream.send({ event: 'app', app: turn.app });

@@ -1,5 +1,6 @@
 /** A folder's plan is in the record of its own app, and also covers the folder's other apps. */
 import { isSqlName } from '../../../core/deploy/sql/migrations';
+import { siteOf } from '../../../core/model/apps/sites';
 import { type PlannedApp, plannedApp } from '../../../core/model/deploys/keptPlan';
 import type { StoredPlan } from '../../../core/model/deploys/storedPlan';
 import type { Result } from '../../../protocol';
@@ -8,8 +9,9 @@ import { readRelease } from '../../cluster/releaseRecord';
 import { type State, readState } from '../../cluster/state';
 import { patiently } from '../../docker/api';
 import type { Agent } from '../agent';
+import { joinSite } from '../sites';
 import { runningCommit } from './pushedCommits';
-import { stoppedTypesOf } from './releases';
+import { hasImage, stoppedTypesOf } from './releases';
 
 export function findPlan({ apps }: Pick<State, 'apps'>, app: string): StoredPlan | undefined {
   const own = apps.find(({ name }) => name === app);
@@ -26,7 +28,11 @@ export const otherAppsOf = (state: Pick<State, 'apps'>, app: string): string[] =
   );
 
 /** The apps that a password and maintenance cover, with `app` as the first. */
-export const appsOfSite = (state: Pick<State, 'apps'>, app: string): string[] => [app, ...otherAppsOf(state, app)];
+export function appsOfSite({ apps }: Pick<State, 'apps'>, app: string): string[] {
+  const own = apps.find(({ name }) => name === app);
+  const site = own && siteOf(apps, own);
+  return [app, ...apps.flatMap((other) => (other !== own && siteOf(apps, other) === site ? other.name : []))];
+}
 
 export const hasSqlFiles = ({ tableHashes = {} }: AppRecord): boolean => Object.keys(tableHashes).some(isSqlName);
 
@@ -48,6 +54,13 @@ export async function readPlan(_agent: Agent, app: string): Promise<Result<'read
   };
 }
 
-export async function keepPlan(_agent: Agent, plan: StoredPlan): Promise<void> {
+/** The apps that the deploy has created join the site now, because a push may give them their first release. */
+export async function keepPlan(agent: Agent, plan: StoredPlan): Promise<void> {
+  const { apps } = await readState();
+  const old = apps.find(({ name }) => name === plan.app)?.plan;
+  const added = apps.filter(
+    (app) => plannedApp(plan, app.name) !== undefined && plannedApp(old, app.name) === undefined && !hasImage(app),
+  );
+  await joinSite(agent, plan.app, added.map(({ name }) => name));
   await updateApp(plan.app, (record) => ({ ...record, plan }));
 }

@@ -189,3 +189,5 @@ export function changeConfig(
     keys.length === 0 ? [] : [`${verb} ${keys.length > 5 ? `${keys.length} values` : keys.join(', ')}`];
   return { config: Object.fromEntries(config), summary: [...part('Set', set), ...part('Remove', removed)].join('; ') };
 }
+
+export const hasImage = ({ releases }: AppRecord): boolean => releases.some(({ tag }) => tag !== undefined);

@@ -20,7 +20,7 @@ export interface AppSettings {
   readonly primaryDomain: string | null;
   /** Whether a git push that lacks the last pushed commit needs `-o force`. Otherwise it only gets a warning. */
   readonly refuseStalePushes: boolean;
-  /** Only the other apps of the cluster reach it. */
+  /** Only the apps that may call it reach it. */
   readonly isPrivate: boolean;
   /** Lines as in a Procfile, for the types that the app's Procfile lacks. They count from the next deploy. */
   readonly commands: readonly string[];
@@ -119,6 +119,9 @@ export const settingsProblem = ({
   pathsProblem(paths) ??
   countProblem(commands, 'commands', SETTING_LIMITS.commands) ??
   countProblem(buildValues, 'build values', SETTING_LIMITS.buildValues);
+
+export const callerCountProblem = (apps: readonly string[]): string | undefined =>
+  countProblem(apps, 'callers', SETTING_LIMITS.allowedCallers);
 
 export const proxyCountProblem = (networks: readonly string[]): string | undefined =>
   countProblem(networks, 'networks', SETTING_LIMITS.trustedProxies);

@@ -4,6 +4,9 @@
 export const LOOK_MS = 15_000;
 
 export const FAILING_PATH = 'failingPath';
+/** Its subject is the app that was called. */
+export const REFUSED_CALL = 'refusedCall';
+export const OPEN_SITE = 'openSite';
 /** Data in no known format. It counts only before a change, so it raises no alert and holds back nothing that runs unattended. */
 export const OTHER_FILES = 'files';
 
@@ -21,6 +24,8 @@ const WARNING_LABELS = {
   needsHttps: 'Needs HTTPS',
   needsCertificate: 'Needs a certificate',
   redirectLoop: 'Endless redirect',
+  [REFUSED_CALL]: 'Call to another site refused',
+  [OPEN_SITE]: 'Open to other sites',
   stillClosed: 'Still closed',
   notHttp: 'Port answers no HTTP',
   unusedDatabase: 'Database never used',
@@ -38,6 +43,8 @@ export interface AppWarning {
   readonly folder?: string | undefined;
   /** For a request: when it has failed. */
   readonly at?: number | undefined;
+  /** For a refused call: what allowing it would open, and to whom. */
+  readonly offer?: string | undefined;
   readonly isDismissed?: boolean | undefined;
 }
 

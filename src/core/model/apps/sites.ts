@@ -1,6 +1,20 @@
 /** Which site an app belongs to, and which apps may call it at its internal names. */
 import { plannedApp, type KeptPlan } from '../deploys/keptPlan';
 
+/** The first version of the agent that isolates sites. */
+export const ISOLATING_AGENT = 11;
+
+/** Who may call an app, as the user sees it. */
+export interface AppCallers {
+  /** The apps of the owner's list that exist. */
+  readonly allowed: readonly string[];
+  readonly acceptsOlderApps: boolean;
+  /** The apps of its site, with itself as the first. */
+  readonly site: readonly string[];
+  /** Present while isolation is incomplete: the causes and what to do, in whole sentences. */
+  readonly gaps?: string | undefined;
+}
+
 /** With the id, the right stays with the app through a restore, and never passes to a later app of the same name. */
 export interface AllowedCaller {
   readonly app: string;
@@ -21,10 +35,12 @@ export interface SiteApp {
 }
 
 /** The id of an older site comes from the name of its first app, so every node and every older backup arrives at the same one. */
+export const olderSiteId = (first: string): string => `older.${first}`;
+
 export function siteOf(apps: readonly SiteApp[], app: SiteApp): string {
   if (app.site !== undefined) return app.site;
   const first = app.plan ? app : (apps.find(({ plan }) => plannedApp(plan, app.name) !== undefined) ?? app);
-  return first.site ?? `older.${first.name}`;
+  return first.site ?? olderSiteId(first.name);
 }
 
 const isOlder = ({ id }: SiteApp): boolean => id === undefined;

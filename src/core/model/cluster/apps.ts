@@ -1,4 +1,5 @@
 import type { AppPath } from '../apps/appPaths';
+import type { AppCallers } from '../apps/sites';
 import type { AppSettings } from '../apps/appSettings';
 import type { AppWarning } from '../apps/checks';
 import type { AppIncident } from '../apps/health';
@@ -94,6 +95,8 @@ export interface AppDetails {
   readonly emptyNames?: readonly string[];
   /** Absent on a platform without app settings. */
   readonly settings?: AppSettings;
+  /** Absent if the platform or its agent does not isolate sites. */
+  readonly callers?: AppCallers;
   readonly modes?: AppModes;
 }
 

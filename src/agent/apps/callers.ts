@@ -43,7 +43,8 @@ export async function setCallers(
     agent.peers,
     target.name,
     ({ callers }) =>
-      callers === undefined || others.every((each) => callers.includes(each.name) === mayCall(state.apps, each, target)),
+      callers === undefined ||
+      others.every((each) => callers.includes(each.name) === mayCall(state.apps, each, target)),
   );
   const warnings = late.length === 0 ? [] : [`These routers don't serve the change yet: ${late.join(', ')}.`];
   return { warnings };

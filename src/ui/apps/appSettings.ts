@@ -16,7 +16,14 @@ import { appCommand } from '../calls/frames';
 import { openWarning } from '../checks/showWarning';
 import { applyCertificateArgument, askForOwnCertificate, ownCertificateItem } from '../https/ownCertificate';
 import { addDomain } from '../router/domains';
-import { askForCallers, describeCallers, describeGaps, readCallersArgument, replaceCallers, reportCallers } from '../calls/allowedCallers';
+import {
+  askForCallers,
+  describeCallers,
+  describeGaps,
+  readCallersArgument,
+  replaceCallers,
+  reportCallers,
+} from '../calls/allowedCallers';
 import { describeAppSettings } from './describeAppSettings';
 import { describeModes } from './describeModes';
 import { askAndChangeMode, changeModes, MODE_ARGUMENTS, readModeChanges, reportModes } from './modes';
@@ -51,9 +58,14 @@ export const appSettings = appCommand(
       const settings = { ...now.settings, ...reportModes(now.modes, changed), ...reportCallers(now.callers) };
       // A program may pass the result back, and can't set this.
       delete settings.prefersHttps;
-      const warnings = [...changed.warnings, ...ofCallers, ...(callers ? describeGaps(now.callers) : []), ofCertificate, erased?.warning, await followPrimary(changes)].filter(
-        (text) => text !== undefined,
-      );
+      const warnings = [
+        ...changed.warnings,
+        ...ofCallers,
+        ...(callers ? describeGaps(now.callers) : []),
+        ofCertificate,
+        erased?.warning,
+        await followPrimary(changes),
+      ].filter((text) => text !== undefined);
       return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
     }
     const warning = call.target?.app?.warning;
@@ -122,7 +134,11 @@ async function read({
   cluster,
   app,
 }: FoundApp): Promise<
-  SettingsOfApp & Required<Pick<AppDetails, 'domains' | 'certificates'>> & { modes: AppDetails['modes']; callers: AppDetails['callers'] }
+  SettingsOfApp &
+    Required<Pick<AppDetails, 'domains' | 'certificates'>> & {
+      modes: AppDetails['modes'];
+      callers: AppDetails['callers'];
+    }
 > {
   const {
     settings,

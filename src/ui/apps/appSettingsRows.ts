@@ -32,7 +32,11 @@ export function appSettingsRows(
   ];
 }
 
-function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting | DescribedMode | ReturnType<typeof describeCallers>): Row {
+function settingRow(
+  cluster: ClusterSnapshot,
+  app: string,
+  setting: DescribedSetting | DescribedMode | ReturnType<typeof describeCallers>,
+): Row {
   const { name, label, description, detail, isDefault } = setting;
   const target = appTarget(cluster, { name: app, setting: name });
   return new Row({

@@ -46,7 +46,8 @@ export function readCallersArgument({ core, cluster }: FoundApp, args: Arguments
 }
 
 /** Resolves with the warnings. */
-export const replaceCallers = (found: FoundApp, callers: string[] | null): Promise<string[]> => send(found, { callers });
+export const replaceCallers = (found: FoundApp, callers: string[] | null): Promise<string[]> =>
+  send(found, { callers });
 
 export async function askForCallers(
   found: FoundApp,

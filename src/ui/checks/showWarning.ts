@@ -35,7 +35,11 @@ function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) 
   return mayBeValue ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;
 }
 
-async function setDismissed({ core, cluster, app }: FoundApp, what: { kind: string; subject?: string }, isDismissed: boolean) {
+async function setDismissed(
+  { core, cluster, app }: FoundApp,
+  what: { kind: string; subject?: string },
+  isDismissed: boolean,
+) {
   await withProgress(`Changing the warnings of ${app}`, (context) =>
     core.ask(cluster.id, 'checks', 'dismissWarning', { app, ...what, isDismissed }, context),
   );
@@ -84,7 +88,12 @@ async function offerToAllow(found: FoundApp, warning: AppWarning, as: 'dialog' |
 async function offerToIsolate(found: FoundApp, warning: AppWarning): Promise<void> {
   const detail = `${warning.text}\n\nIsolating it restarts nothing. Calls from other sites are then refused, and each caller gets a warning from which you can allow it.`;
   const second = warning.isDismissed === true ? BRING_BACK : DISMISS;
-  const chosen = await showWarning(`${found.app}: ${labelOfWarning(warning)}`, { modal: true, detail }, ISOLATE, second);
+  const chosen = await showWarning(
+    `${found.app}: ${labelOfWarning(warning)}`,
+    { modal: true, detail },
+    ISOLATE,
+    second,
+  );
   if (chosen === ISOLATE) await isolateSite(found);
   else if (chosen === DISMISS) await dismiss(found, warning);
   else if (chosen === BRING_BACK) await setDismissed(found, warning, false);

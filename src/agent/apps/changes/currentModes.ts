@@ -5,7 +5,7 @@ import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { readState, type State } from '../../cluster/state';
 import { gateChangedAt, newKey } from '../../router/gates';
 import type { ChangeKind } from '../releases/changeKind';
-import { appsOfSite, findPlan } from '../releases/keptPlans';
+import { appsOfSite, findPlan, otherAppsOf } from '../releases/keptPlans';
 
 /** What the app has of its own stays, unless it is from a backup and so may be outdated. Only a new app also takes over the pause. */
 function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 'backup'): AppRecord {
@@ -51,9 +51,12 @@ export async function settleModes(
   const hasMoved = site !== name && data.build?.record?.site !== before.build?.record?.site;
   const joins = what === 'restore' || (what === 'deploy' && (isNew || hasMoved));
   const holder = joins && site !== undefined ? await findHolderOfModes(state, site, name) : undefined;
-  if (holder?.modes === undefined) return state.apps.find((each) => each.name === name)?.modes;
+  const isMember = members.some((each) => each === holder?.name);
   // A push of the site's code to a new app of a destroyed one's name does not join the site, but must not open that code to visitors.
-  const ofSite = members.includes(holder.name) ? holder.modes : withOwnSecrets(holder.modes);
+  const runsItsCode = what === 'deploy' && otherAppsOf(state, name).some((each) => each === holder?.name);
+  if (holder?.modes === undefined || !(isMember || runsItsCode))
+    return state.apps.find((each) => each.name === name)?.modes;
+  const ofSite = isMember ? holder.modes : withOwnSecrets(holder.modes);
   const origin = what === 'restore' ? 'backup' : isNew ? 'new' : 'running';
   return (await updateApp(name, (app) => inherit(app, ofSite, origin))).modes;
 }

@@ -123,7 +123,11 @@ export async function releasePrepared(
       );
       // An app that runs already joins only now, and all do before the first of them starts.
       const declared = apps.filter(({ changes }) => changes.record !== undefined);
-      await joinSite(agent, declared[0]?.changes.record?.site, declared.map(({ app }) => app));
+      await joinSite(
+        agent,
+        declared[0]?.changes.record?.site,
+        declared.map(({ app }) => app),
+      );
       const released = [];
       for (const { turn, change, build } of built) {
         stream.send({ event: 'app', app: turn.app });

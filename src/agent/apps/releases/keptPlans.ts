@@ -61,6 +61,10 @@ export async function keepPlan(agent: Agent, plan: StoredPlan): Promise<void> {
   const added = apps.filter(
     (app) => plannedApp(plan, app.name) !== undefined && plannedApp(old, app.name) === undefined && !hasImage(app),
   );
-  await joinSite(agent, plan.app, added.map(({ name }) => name));
+  await joinSite(
+    agent,
+    plan.app,
+    added.map(({ name }) => name),
+  );
   await updateApp(plan.app, (record) => ({ ...record, plan }));
 }

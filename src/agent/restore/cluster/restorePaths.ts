@@ -21,7 +21,11 @@ export const listSavedPaths = ({ apps }: Contents, name: string): SavedPath[] =>
   );
 
 /** Whether the cluster's app of that name is the one in the backup. */
-export function identify({ apps, backups }: State, name: string, backup: ClusterBackup): 'missing' | 'same' | 'namesake' {
+export function identify(
+  { apps, backups }: State,
+  name: string,
+  backup: ClusterBackup,
+): 'missing' | 'same' | 'namesake' {
   const app = apps.find((each) => each.name === name);
   if (app === undefined) return 'missing';
   const isOriginal = backups?.cluster === backup.cluster && (app.createdAt ?? 0) <= backup.takenAt;

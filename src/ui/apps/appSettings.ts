@@ -129,11 +129,7 @@ const domainsItem = (domains: readonly string[]) =>
     detail: 'Adds a domain, or a wildcard such as *.shop.example.',
   }) as const;
 
-async function read({
-  core,
-  cluster,
-  app,
-}: FoundApp): Promise<
+async function read({ core, cluster, app }: FoundApp): Promise<
   SettingsOfApp &
     Required<Pick<AppDetails, 'domains' | 'certificates'>> & {
       modes: AppDetails['modes'];

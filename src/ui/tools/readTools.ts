@@ -51,7 +51,8 @@ async function findAddress(
   details: AppDetails,
   signal: AbortSignal,
 ): Promise<string> {
-  if (details.settings?.isPrivate === true) return `${internalAddress(app)}, only for the cluster's other apps`;
+  if (details.settings?.isPrivate === true)
+    return `${internalAddress(app)}, only for its own site and its allowed callers`;
   const local = await core.apps.addresses.findForBrowser(cluster.id, app, signal);
   return (
     local ?? addressOfHost(details.settings?.primaryDomain ?? `${app}.${cluster.domain ?? ''}`, details.certificates)

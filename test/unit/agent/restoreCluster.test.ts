@@ -83,7 +83,7 @@ describe('A backup of the apps', () => {
     const parse = (changes: object) => () => parseContents(JSON.stringify({ ...CONTENTS, ...changes }));
     assert.doesNotThrow(parse({}));
     assert.throws(() => parseContents('{"format'), /not valid at the file/);
-    assert.throws(parse({ format: 3 }), /Update the extension/);
+    assert.throws(parse({ format: 4 }), /Update the extension/);
     const build = { ...BUILD, tag: '../secret' };
     for (const changes of [{ name: '../secret' }, { domains: ['a secret'] }, { release: { config: {}, build } }])
       assert.throws(parse({ apps: [{ ...SHOP, ...changes }] }), /^(?!.*secret).*not valid at apps\.0/);

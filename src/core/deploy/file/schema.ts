@@ -265,7 +265,7 @@ const App = object({
   ),
   stickySessions: key('Keeps each visitor with one process, as Socket.IO needs.', Switch),
   internalName: key(
-    'A short name, such as "api", under which the other apps of the cluster reach this one. A cluster has each name only once.',
+    'A short name, such as "api", under which the other apps of the site reach this one. A cluster has each name only once.',
     checked(
       /^[a-z][a-z0-9_-]*$/,
       internalNameProblem,

@@ -28,7 +28,7 @@ export interface App {
   readonly warnings?: readonly AppWarning[];
   readonly jobs?: readonly ScheduledJob[];
   readonly folder?: SharedFolder;
-  /** It has no address of its own. Only the other apps of the cluster reach it, unless it has `publicPaths`. */
+  /** It has no address of its own. Only the apps that may call it reach it, unless it has `publicPaths`. */
   readonly isPrivate?: true;
   /** The paths of other apps through which every visitor reaches it. */
   readonly publicPaths?: readonly AppPath[];

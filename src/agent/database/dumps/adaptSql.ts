@@ -177,6 +177,10 @@ export class Adapter {
     return comment === BYTE_ORDER_MARK ? '' : text;
   }
 
+  private get hasSchema(): boolean {
+    return this.guards.isInDump && !this.isDataOnly;
+  }
+
   private beginDump(): void {
     this.guards.isInDump = this.isDataOnly = true;
   }
@@ -214,7 +218,7 @@ export class Adapter {
     if (!/^(?:CREATE|ALTER|DO)\s/i.test(text)) {
       const before = this.guards.beforeOther() + this.path.prepare() + this.supabase.prepareSequence(text);
       if (WITHOUT_ROWS.test(text)) return [before, call('attempt', line, literal(text))];
-      return [before, this.extensionTables.replaceSequence(text)];
+      return [before, this.extensionTables.replaceSequence(text, this.hasSchema)];
     }
     this.seen.hasCreated ||= !/^ALTER/i.test(text);
     this.isDataOnly &&= /^ALTER/i.test(text);
@@ -279,7 +283,9 @@ export class Adapter {
     this.seen.hasRows = true;
     this.hasSeparateData ||= this.guards.isInDump && this.isDataOnly;
     const isCopy = this.guards.isInDump || this.guards.isReplica;
-    const standIn = isCopy ? this.supabase.prepareRows(text) + this.extensionTables.prepareRows(text) : '';
+    const standIn = isCopy
+      ? this.supabase.prepareRows(text) + this.extensionTables.prepareRows(text, this.hasSchema)
+      : '';
     return standIn + this.prepareFunctions(table) + this.guards.beforeRows();
   }
 }

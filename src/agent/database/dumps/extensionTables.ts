@@ -27,10 +27,10 @@ export class ExtensionTables {
     this.extensions.push(...bytesOfParts(CREATING_EXTENSION.exec(text)?.[1] ?? ''));
   }
 
-  /** The SQL that must precede a COPY or INSERT of pg_dump. */
-  prepareRows(text: string): string {
+  /** The SQL that must precede a COPY or INSERT of pg_dump. `hasSchema`: the same run of pg_dump has written the definitions. */
+  prepareRows(text: string, hasSchema: boolean): string {
     const [head, table = '', values] = ROWS.exec(text) ?? [];
-    const mayLack = this.tables.has(table) ? undefined : this.mayLack(table);
+    const mayLack = this.tables.has(table) ? undefined : this.mayLack(table, hasSchema);
     if (head === undefined || mayLack === undefined) return '';
     this.tables.add(table);
     const { items } = splitList(text, head.length);
@@ -39,17 +39,18 @@ export class ExtensionTables {
   }
 
   /** What to run instead of a setval of pg_dump. */
-  replaceSequence(text: string): string | undefined {
+  replaceSequence(text: string, hasSchema: boolean): string | undefined {
     const name = SEQUENCE.exec(text)?.[1];
     if (name === undefined) return undefined;
-    const mayLack = this.mayLack(name);
+    const mayLack = this.mayLack(name, hasSchema);
     return mayLack && call('set_sequence', mayLack, literal(name), literal(text));
   }
 
   /** SQL that is true if a missing extension may own this object. Any other object that is missing must stop the restore. */
-  private mayLack(name: string): string | undefined {
+  private mayLack(name: string, hasSchema: boolean): string | undefined {
     if (UNDECLARED.test(name)) return 'true';
-    if (this.extensions.length === 0) return undefined;
+    // With --schema, pg_dump names no extension, but still writes the rows of their tables.
+    if (this.extensions.length === 0) return hasSchema ? 'true' : undefined;
     return `${HELPER_SCHEMA}.lacks_any(ARRAY[${this.extensions.map(literal).join()}])`;
   }
 }

@@ -6,6 +6,9 @@ import { starting } from './names';
 
 /** The statement is from a newer PostgreSQL, so running it again would not help. */
 const SYNTAX_ERROR = '42601';
+const NO_SUCH_CAST = '42846';
+/** pg_dump names only built-in functions without their schema. */
+const NO_BUILT_IN = /^function \w+\(.*does not exist$/;
 const MAY_BE_NEWER = 'It may need PostgreSQL 18, but the cluster has 17.';
 const MAX_OBJECTS = 200;
 const MAX_CHARACTERS = { name: 200, cause: 300, statement: 1_000 };
@@ -83,19 +86,22 @@ function describe({ line, statement, state, cause, outcome }: Failure): string {
     return `${name} could not be created: ${cause}. The dump's roles were left out, because the app has only its own.`;
   const place = line === null ? '' : ` It is at line ${line} of the dump's SQL.`;
   if (state === SYNTAX_ERROR) return `${name} could not be created: ${cause}. ${MAY_BE_NEWER}${place}`;
-  const canRepeat = isRepeatable && statement.length <= MAX_CHARACTERS.statement;
-  return `${name} could not be created: ${cause}.${canRepeat ? ` ${howToRepeat(cause)}${oneLine(statement)}` : place}`;
+  if (isRepeatable && statement.length <= MAX_CHARACTERS.statement)
+    return `${name} could not be created: ${cause}. ${howToRepeat(state, cause)}${oneLine(statement)}`;
+  const isNewer = state === NO_SUCH_CAST || NO_BUILT_IN.test(cause);
+  const advice = isNewer ? ` ${MAY_BE_NEWER} Change it in the old database or in the dump, and restore again.` : '';
+  return `${name} could not be created: ${cause}.${advice}${place}`;
 }
 
 /** The text before the statement, which by itself would fail in the same way. */
-function howToRepeat(cause: string): string {
+function howToRepeat(state: string, cause: string): string {
   const memory = /^memory required is (\d+) MB/.exec(cause)?.[1];
   if (memory !== undefined)
     return `To create it on nodes with that much free memory, run: SET maintenance_work_mem = '${Number(memory) + 1}MB'; `;
-  // pg_dump names only built-in functions without their schema.
-  if (/^function \w+\(.*does not exist$/.test(cause))
+  if (state === NO_SUCH_CAST) return `${MAY_BE_NEWER} Replace that cast in this statement, and then run it: `;
+  if (NO_BUILT_IN.test(cause))
     return `${MAY_BE_NEWER} Create a function of that name yourself, or replace its call, and then run: `;
-  return cause.endsWith('does not exist') ? 'Once that exists, run: ' : 'To create it later, run: ';
+  return cause.includes('does not exist') ? 'Once that exists, run: ' : 'To create it later, run: ';
 }
 
 /** Reads the outcome of a restore that has reached its end. Adds to `notes` what is complete, but needs the user's attention. */

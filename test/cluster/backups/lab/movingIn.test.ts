@@ -105,6 +105,24 @@ describe('a dump from another host', () => {
     assert.equal(await loaded.ask('INSERT INTO items (price, kind) VALUES (1, 1) RETURNING label'), 'a');
   });
 
+  it('names PostgreSQL 18 for a cast and for the default of a domain', async () => {
+    const cast = await load(`${HEADER}CREATE TABLE public.t (\n    a integer DEFAULT ('a'::bytea)::integer\n);`);
+    assert.match(cast.missing.join(), /may need PostgreSQL 18.* Replace that cast/);
+    await assert.rejects(
+      load(`${HEADER}CREATE DOMAIN public.slug AS text DEFAULT casefold('A'); CREATE TABLE public.t (a public.slug);`),
+      /The domain public\.slug .* may need PostgreSQL 18.* Change it/,
+    );
+  });
+
+  it("of only public is restored although it has an extension's table, but not the extension", async () => {
+    const dump = fixture('unusedExtensions').replaceAll(/^(?:CREATE EXTENSION|ALTER TABLE cron).*/gm, '');
+    const loaded = await load(dump.replace('proj4text) FROM stdin;\n', '$&9\ta\t1\tb\tc\n'));
+    assert.match(loaded.notes.join(), /kept as text .* public\.spatial_ref_sys/);
+    assert.equal(await loaded.ask('TABLE notes; SELECT srid FROM spatial_ref_sys'), '1|a\n9');
+    const rows = `${HEADER}COPY public.forgotten (a) FROM stdin;\n1\n\\.\n`;
+    await assert.rejects(load(dump + rows), /"public\.forgotten" does not exist/);
+  });
+
   it('is restored without the extensions that its tables do not use, and keeps their rows', async () => {
     const loaded = await load(fixture('unusedExtensions'));
     assert.deepEqual(

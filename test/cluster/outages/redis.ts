@@ -10,6 +10,23 @@ import { nodesOf } from '../rig/nodes';
 import { redisUrlOf, valkeyCli, waitForRedis } from '../rig/redis';
 import { context, type OpenCluster } from '../rig/window';
 
+/** A server answers nothing for the first 5 seconds of a script, and then BUSY. */
+export async function checkBusyScript(cluster: OpenCluster, app: string, seconds: number): Promise<void> {
+  const { primary, replicas } = await waitForRedis(cluster, app);
+  const { password, port } = new URL(await redisUrlOf(cluster, app));
+  const cli = `valkey-cli --no-auth-warning -h ${REDIS_HOST} -p ${port} -a ${password}`;
+  const lua = `redis.call('SET', 'begun', 1) local last = os.clock() + ${seconds} while os.clock() < last do end return 'ended'`;
+  // One client is subscribed, one waits for a job, and one is idle. valkey-cli would hide a closed connection by opening another.
+  const script = `exec 3<> /dev/tcp/${REDIS_HOST}/${port} 4<> /dev/tcp/${REDIS_HOST}/${port} 5<> /dev/tcp/${REDIS_HOST}/${port}
+    printf 'AUTH ${password}\\nSUBSCRIBE news\\n' >&3; printf 'AUTH ${password}\\nBLPOP work 0\\n' >&4; echo 'AUTH ${password}' >&5
+    grep -qx $':1\\r' <&3
+    ${cli} EVAL "${lua}" 0
+    ${cli} PUBLISH news heard; ${cli} RPUSH work taken; printf 'DEL begun\\nECHO open\\n' >&5
+    for client in 3 4 5; do timeout 20 grep -om1 -E 'heard|taken|open|^-.*' <&$client || echo closed; done`;
+  assert.equal(await cluster.onNode(replicas[0] ?? primary, 'bash', '-c', script), 'ended\n1\n1\nheard\ntaken\nopen');
+  assert.equal((await waitForRedis(cluster, app)).primary, primary);
+}
+
 /** The cluster must have had no Redis and no database yet. */
 export async function checkRedis(t: TestContext, cluster: OpenCluster): Promise<void> {
   const { id, operator } = cluster;
@@ -78,6 +95,8 @@ export async function checkRedis(t: TestContext, cluster: OpenCluster): Promise<
     );
     await checkLargestValue();
   });
+
+  await t.test('keeps its clients and its primary while a script runs', () => checkBusyScript(cluster, 'other', 12));
 
   await t.test('refuses writes when it is full, but answers a burst of reads and fails over', async () => {
     await inOther('SETRANGE page 500000 x');

@@ -18,6 +18,14 @@ function findLiteral(code: Found, name: string, value: string, text: string): No
   return lines.map(({ place }) => ({ text, source: place }));
 }
 
+const findFixedHosts = (code: Found): Note[] =>
+  findLiteral(
+    code,
+    'ALLOWED_HOSTS',
+    String.raw`\[(?:\s|,|["'](?:localhost|[\d.]+)["'])*\] *$`,
+    `ALLOWED_HOSTS lacks the app's name, so Django would refuse every request. Write "import os" and ALLOWED_HOSTS = os.environ["ALLOWED_HOSTS"].split(",").`,
+  );
+
 const findSqlite = (code: Found): Note[] =>
   findLiteral(
     code,
@@ -141,7 +149,11 @@ export const django: Framework = {
       ...(production !== undefined && { DJANGO_SETTINGS_MODULE: { switchTo: production } }),
     };
   },
-  reads: (code) => (findProduction(code) === undefined ? [] : ['DJANGO_SETTINGS_MODULE']),
+  reads: (code) => [
+    ...(findProduction(code) === undefined ? [] : ['DJANGO_SETTINGS_MODULE']),
+    // The draft may be saved before the user has followed the advice to read it.
+    ...(findFixedHosts(code).length === 0 ? [] : ['ALLOWED_HOSTS']),
+  ],
   store(code) {
     // Its client has to be installed, which a written Dockerfile does if the project lists no packages.
     if (code.packages.every(({ source }) => source === 'Dockerfile') && findPostgres(code))
@@ -172,12 +184,7 @@ export const django: Framework = {
       'True *$',
       'DEBUG is on, so each error would show visitors your code and settings. Write DEBUG = False.',
     ),
-    ...findLiteral(
-      code,
-      'ALLOWED_HOSTS',
-      String.raw`\[(?:\s|,|["'](?:localhost|[\d.]+)["'])*\] *$`,
-      `ALLOWED_HOSTS lacks the app's name, so Django would refuse every request. Write "import os" and ALLOWED_HOSTS = os.environ["ALLOWED_HOSTS"].split(",").`,
-    ),
+    ...findFixedHosts(code),
     ...findSqlite(code),
   ],
   advice: (code) => [

@@ -10,7 +10,7 @@ import { nodesOf } from '../rig/nodes';
 import { redisUrlOf, valkeyCli, waitForRedis } from '../rig/redis';
 import { context, type OpenCluster } from '../rig/window';
 
-/** A server answers nothing for the first 5 seconds of a script, and then BUSY. */
+/** A server answers nothing for the first 5 seconds of a script, and then BUSY. `seconds` are of processor time. */
 export async function checkBusyScript(cluster: OpenCluster, app: string, seconds: number): Promise<void> {
   const { primary, replicas } = await waitForRedis(cluster, app);
   const { password, port } = new URL(await redisUrlOf(cluster, app));
@@ -96,7 +96,7 @@ export async function checkRedis(t: TestContext, cluster: OpenCluster): Promise<
     await checkLargestValue();
   });
 
-  await t.test('keeps its clients and its primary while a script runs', () => checkBusyScript(cluster, 'other', 12));
+  await t.test('keeps its clients and its primary while a script runs', () => checkBusyScript(cluster, 'other', 6));
 
   await t.test('refuses writes when it is full, but answers a burst of reads and fails over', async () => {
     await inOther('SETRANGE page 500000 x');

@@ -40,6 +40,7 @@ export const LogLine = v.object({
   process: v.string(),
   version: v.number(),
   text: v.string(),
+  isOfFailedAttempt: v.optional(v.boolean()),
 });
 export type LogLine = v.InferOutput<typeof LogLine>;
 

@@ -22,6 +22,8 @@ export interface AppTarget {
   readonly name: string;
   readonly processType?: string;
   readonly domain?: string;
+  /** The page to open, such as `/up`. */
+  readonly path?: string;
   readonly release?: number;
   readonly configName?: string;
   readonly job?: string;

@@ -66,7 +66,7 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const { routes, tls, domain } = routing;
   const route = routes.find((each) => each.app === app);
   if (route === undefined) return {};
-  const { isPrivate } = route.settings;
+  const { isPrivate, healthCheck } = route.settings;
   const token = tokenOf(route.gate);
   const closed = route.gate?.maintenance && { isClosed: true };
   const hosts = isPrivate ? [internalHost(app)] : route.hosts;
@@ -92,8 +92,8 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
     return { ...judgeRedirect(routing, url, next), ...last };
   }
 
-  const visit = (host: string): Promise<Visit> =>
-    follow(new URL(`http://${host}`), 0).catch((error: unknown) => {
+  const visit = (host: string, path = '/'): Promise<Visit> =>
+    follow(new URL(`http://${host}${path}`), 0).catch((error: unknown) => {
       reportIfUnexpected(error);
       // A router answers by itself if no process accepts its connection.
       return signal.aborted && !hasAnswered ? { isSilent: true } : {};
@@ -102,6 +102,9 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   // Frameworks answer with 400 or 403 at a name that their settings do not list, which says nothing about the other names.
   for (const host of hosts) {
     const answer = await visit(host);
+    const hasOtherPage = answer.status === 404 && healthCheck.startsWith('/');
+    if (hasOtherPage && ((await visit(host, healthCheck)).status ?? Infinity) < 400)
+      return { ...answer, answersAt: healthCheck, ...closed };
     if (answer.refusal === undefined) return { ...answer, ...closed };
     ({ refusal } = answer);
   }

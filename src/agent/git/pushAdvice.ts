@@ -25,10 +25,12 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
   return new AgentError(code, withDiagnosis(report, lines, found), lines);
 }
 
-function noteFirstPage({ cluster, git }: State, { name, settings }: AppRecord, visit: Visit): string[] {
-  const port = hasLocalHttps(cluster?.domain) ? git?.appPort : undefined;
+function noteFirstPage(state: State, { name, settings }: AppRecord, visit: Visit): string[] {
+  if (settings?.isPrivate === true) return [];
+  const port = hasLocalHttps(state.cluster?.domain) ? state.git?.appPort : undefined;
   const note = describeFirstPage(visit, port === undefined ? undefined : `https://${localHost(name)}:${port}`);
-  return note === undefined || settings?.isPrivate === true ? [] : [note];
+  const other = visit.answersAt === undefined ? [] : `It has no page at /, but answers at ${visit.answersAt}.`;
+  return [other, note ?? []].flat();
 }
 
 /** The lines to print after a release. There are none if it shows its first page. */
@@ -41,7 +43,7 @@ export async function adviseOnRelease(
   const { status, refusal } = visit;
   if (isGoodAnswer(status) && refusal === undefined) return noteFirstPage(state, app, visit);
   const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
-  const lines = log.flatMap((line) => (line.version === version ? line.text : []));
+  const lines = log.flatMap((line) => (line.version === version && line.isOfFailedAttempt !== true ? line.text : []));
   const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };
   const found = diagnose([...lines, refusal ?? ''], { app: facts });
   if (found === undefined) return warnOfSilence(visit);

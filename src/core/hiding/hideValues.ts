@@ -115,7 +115,7 @@ function findShort(text: string, values: readonly NamedValue[], hide: (start: nu
   ))
     if (names.has(name)) hide(index + start.length, index + start.length + value.length);
   // In a log, each line begins with its release.
-  for (const { 0: line, index } of text.matchAll(/(?<=^|\d: ).{1,3}$/gm))
+  for (const { 0: line, index } of text.matchAll(/(?<=^|\d: (?:\(failed attempt\) )?).{1,3}$/gm))
     if (texts.has(line)) hide(index, index + line.length);
 }
 

@@ -31,7 +31,8 @@ export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, asyn
     return undefined;
   }
   if (call.by === 'user' || call.args.boolean('openBrowser', true)) {
-    await vscode.env.openExternal(vscode.Uri.parse(await chooseForBrowser(services, found, url)));
+    const path = (call.by === 'user' ? call.target?.app?.path : undefined) ?? '/';
+    await vscode.env.openExternal(vscode.Uri.parse((await chooseForBrowser(services, found, url)) + path.slice(1)));
   }
   return call.by === 'program' ? url : undefined;
 });

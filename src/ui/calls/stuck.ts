@@ -1,5 +1,6 @@
 /** Where a user is stuck, as the places that offer Ask Coding Agent tell it to that command. */
 import * as vscode from 'vscode';
+import type { OwnWords } from '../../core/deploy/diagnosis/ownWords';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import type { PlainRequests } from '../../core/ports/plainRequests';
 import type { Target } from '../target';
@@ -15,8 +16,8 @@ export interface Stuck {
   readonly subfolders?: readonly string[] | undefined;
   /** The end of the output, and the message. Nothing is hidden in it yet. */
   readonly failure?: string;
-  /** The part of `failure` that has only our own words, so that nothing is hidden in it. */
-  readonly nextStep?: string | undefined;
+  /** The parts of `failure` that stay readable. */
+  readonly ownWords?: OwnWords;
   /** The folder was refused before anything was deployed, so its plan shows whether that still holds. */
   readonly isRefusal?: boolean;
   /** This app is released, so its log may show the cause. */

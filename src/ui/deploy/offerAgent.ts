@@ -2,9 +2,9 @@
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { Deployment, DeployRequest } from '../../core/deploy/flow/shared/deployment';
 import { outputOfFailure } from '../../core/deploy/diagnosis/outputOfFailure';
+import { ownWordsOf } from '../../core/deploy/diagnosis/ownWords';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { isDeployFailure } from '../../core/model/deploys/deployFailure';
 import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, stuckFolders, type Stuck } from '../calls/stuck';
@@ -15,16 +15,17 @@ import { isSample } from './deployArguments';
 type Tried = Pick<Partial<Deployment>, 'apps' | 'declared'> & { readonly request: DeployRequest };
 
 /** Undefined: nothing is wrong. */
-function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'nextStep' | 'logOf'> | undefined {
+function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'ownWords' | 'logOf'> | undefined {
   if (ClusterError.is(ended))
     return {
       failure: [...outputOfFailure(ended), ended.message].join('\n'),
-      nextStep: isDeployFailure(ended) ? ended.nextStep : undefined,
+      ownWords: ownWordsOf(ended),
     };
   const { app, advice, isAnswering, isScaledToZero, hasOnlyWorkers, errorStatus, warnings = [] } = ended;
   if (advice === undefined && (isAnswering || isScaledToZero === true || hasOnlyWorkers === true)) return undefined;
-  const state = advice === undefined ? `${describeBadAnswer(errorStatus)}.` : `does not work yet. ${advice}`;
-  return { failure: [...warnings, `${app} is released, but ${state}`].join('\n'), logOf: app };
+  const lead = `${app} is released, but ${advice === undefined ? describeBadAnswer(errorStatus) : 'does not work yet'}.`;
+  const failure = [...warnings, [lead, advice ?? []].flat().join(' ')].join('\n');
+  return { failure, ownWords: { plain: [lead], advice }, logOf: app };
 }
 
 /** The pieces of a value between its references to stores, without those that only join two of them. */

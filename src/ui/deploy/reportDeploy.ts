@@ -9,7 +9,7 @@ import type { DeploySource, FolderSource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';
 import { showError, showInfo, showWarning } from '../dialogs';
-import type { Target } from '../target';
+import { Target } from '../target';
 import { findDockerfile } from './buildProblems';
 import { offerCluster } from './deployCluster';
 import { deployOutput } from './deployOutput';
@@ -55,13 +55,14 @@ export async function reportResult(
   if (isAnswering) {
     const open = 'Open in Browser';
     const secure = 'Enable HTTPS…';
-    const { firstPage, httpsNote } = deployed;
+    const { firstPage, httpsNote, answersAt: path } = deployed;
     const isSecure = address.startsWith('https:');
     const note = (isSecure ? httpsNote : undefined) ?? firstPage ?? httpsNote;
-    const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
+    const message = [`${what} is running at ${address}${path ?? ''}`, note ?? []].flat().join(' · ');
     const isHttpsOff = httpsNote !== undefined && !isSecure && deployed.needsCertificate !== true;
     const chosen = await showInfo(message, open, ...(isHttpsOff ? [secure] : []));
-    if (chosen === open) await vscode.commands.executeCommand('deis.app.open', target);
+    const page = path === undefined ? target : new Target(target.clusterId, undefined, undefined, { name: app, path });
+    if (chosen === open) await vscode.commands.executeCommand('deis.app.open', page);
     if (chosen === secure) await vscode.commands.executeCommand('deis.https.enable', target);
     return;
   }

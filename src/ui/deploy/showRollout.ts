@@ -44,7 +44,9 @@ export async function showRollout(
         if (deployed.firstPage !== undefined) output.write(`${deployed.app}: ${deployed.firstPage}\n`);
         const isFine = deployed.isAnswering || deployed.isScaledToZero === true || deployed.hasOnlyWorkers === true;
         const state = isFine ? 'deployed' : `released, but ${describeBadAnswer(deployed.errorStatus)}`;
-        output.end(`${deployed.app} is ${state}: ${deployed.browserAddress ?? address}`);
+        output.end(
+          `${deployed.app} is ${state}: ${(deployed.browserAddress ?? address).replace(/\/?$/, (end) => deployed.answersAt ?? end)}`,
+        );
         results.push({ ...deployed, address });
       }
       return results;

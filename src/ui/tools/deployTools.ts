@@ -112,15 +112,15 @@ export const plan: Tool = (call) =>
   });
 
 function describeDeployed(deployed: Deployed): string {
-  const { app, release, address, browserAddress, isAnswering, errorStatus, advice } = deployed;
+  const { app, release, address, browserAddress, isAnswering, errorStatus, advice, answersAt = '' } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   if (deployed.hasOnlyWorkers === true) return `${what} is running. It has no web process.`;
   if (deployed.isScaledToZero === true) return `${what} is released, but scaled to 0. Call deisScale to start it.`;
   if (advice !== undefined) return `${what} is released at ${address}, but does not work yet.`;
   // The note on HTTPS names this address too, but there it is hidden if a value has it.
   if (isAnswering && browserAddress !== undefined)
-    return `${what} is running at ${browserAddress}\nOpen it and log in there. It also answers at ${address}`;
-  if (isAnswering) return `${what} is running at ${address}`;
+    return `${what} is running at ${browserAddress}${answersAt}\nOpen it and log in there. It also answers at ${address}${answersAt}`;
+  if (isAnswering) return `${what} is running at ${address}${answersAt}`;
   return `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. Call deisLogs.`;
 }
 

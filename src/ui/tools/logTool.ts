@@ -6,7 +6,6 @@ import { foldFrames } from '../../core/parse/foldFrames';
 import { isMatch, searchLog } from '../../core/parse/searchLog';
 import type { FoundApp } from '../calls/findApp';
 import { findApp, hidingValues, type Outcome, type Tool } from './toolCall';
-import { SECOND } from '../../core/model/measures';
 import { joinNames } from '../../core/model/format';
 import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/apps/traffic';
 import { readMinutes, FILTER_ARGUMENTS, readLogFilter } from '../traffic/logFilter';
@@ -31,21 +30,12 @@ const formatKnown = (lines: readonly AppLogLine[], isKnown: (line: AppLogLine) =
 export async function readEnd({ core, cluster, app }: FoundApp, count: number, signal: AbortSignal): Promise<Outcome> {
   // One stack trace may have more lines than were asked for.
   const log = foldFrames(parseLog(await core.apps.readLogs(cluster.id, app, CAUSE_LINES, signal))).slice(-count);
-  const { releases } = await core.apps.readDetails(cluster.id, app, signal);
-  // A change that failed had the same number as the next release.
-  const marked = log.map((line) =>
-    releases.some(
-      ({ version, createdAt = 0 }) => version === line.version && Date.parse(line.time) + SECOND < createdAt,
-    )
-      ? { ...line, process: `${line.process} (failed attempt)` }
-      : line,
-  );
   return {
     said:
       log.length === 0
         ? `${app} on ${cluster.name} has printed nothing. Call deisStatus to see whether it runs.`
         : `This is the end of the log of ${app} on ${cluster.name}.`,
-    output: (versions) => formatKnown(marked, ({ version }) => versions.includes(version)),
+    output: (versions) => formatKnown(log, ({ version }) => versions.includes(version)),
   };
 }
 

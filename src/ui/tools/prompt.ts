@@ -1,6 +1,7 @@
 /** The prompt of Ask Coding Agent. Only our own words and checked names stand outside the marks for data. */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { hideBesideOwnWords, type OwnWords } from '../../core/deploy/diagnosis/ownWords';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { OperationContext } from '../../core/model/cluster/requests';
@@ -61,12 +62,11 @@ async function describeFindings(services: Services, task: Task, context: Operati
   const failure = isMended ? undefined : task.failure;
   const warnings = site.flatMap((each) => each.warnings).filter((text) => text !== failure);
   const lacksWarnings = plan !== undefined && ('file' in plan || plan.isReleased);
-  /** Nothing is hidden in `own`, which are our own words in the text. */
-  const section = (title: string, text = '', own?: string): string[] =>
-    text === '' ? [] : [title + quote((own === undefined ? [text] : text.split(own)).map(hiding.hide).join(own))];
+  const section = (title: string, text = '', own: OwnWords = {}): string[] =>
+    text === '' ? [] : [title + quote(hideBesideOwnWords(text, own, hiding.hide))];
   return [
     describeTask(task, failure !== undefined),
-    ...section('## What has failed\n', failure, task.nextStep),
+    ...section('## What has failed\n', failure, task.ownWords),
     ...section('## What the cluster has found in the running apps\n', warnings.join('\n')),
     ...site.flatMap((each) =>
       section(`## The end of the log of ${each.app}\n`, withoutWithheld(each.log?.(each.versions, hiding.hide) ?? '')),

@@ -9,6 +9,7 @@ import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { outputOfFailure } from '../../core/deploy/diagnosis/outputOfFailure';
+import { hideBesideOwnWords, ownWordsOf, type OwnWords } from '../../core/deploy/diagnosis/ownWords';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
@@ -168,6 +169,8 @@ export interface Outcome {
   /** Our own words. */
   readonly said: string;
   readonly advice?: string | undefined;
+  /** The parts of `advice` and `output` that stay readable. */
+  readonly ownWords?: OwnWords;
   /** What may hold values. `versions` are the releases whose values are known. */
   readonly output?: (versions: readonly number[], hide: (text: string) => string) => string;
 }
@@ -188,6 +191,7 @@ function describeFailure(error: unknown): Outcome {
   return {
     said: advice === undefined ? `It failed. ${next}` : 'It failed.',
     advice,
+    ownWords: ownWordsOf(error),
     output: () => [...outputOfFailure(error), reason].join('\n'),
   };
 }
@@ -216,7 +220,7 @@ export async function hidingValues(
 ): Promise<string> {
   const read = () => readApps(found, apps, signal);
   const before = await read();
-  const { isFailed, said, advice, output } = await work().then(
+  const { isFailed, said, advice, ownWords, output } = await work().then(
     (outcome) => ({ ...outcome, isFailed: false }),
     (error: unknown) => {
       if (isCancelled(error)) throw error;
@@ -227,8 +231,9 @@ export async function hidingValues(
     (after) => {
       if (unread !== undefined) return `${isFailed ? 'It failed.' : said} ${describeWithheld(unread)}`;
       const { hide, versions } = hidingOf([...before, ...after], given);
-      const next = advice === undefined ? '' : ` ${hide(advice)} Ask the user for what no tool can do.`;
-      return said + next + asData(hide(output?.(versions, hide) ?? ''));
+      const hideOthers = (text = ''): string => hideBesideOwnWords(text, { ...ownWords, advice }, hide);
+      const next = advice === undefined ? '' : ` ${hideOthers(advice)} Ask the user for what no tool can do.`;
+      return said + next + asData(hideOthers(output?.(versions, hide)));
     },
     () =>
       `${isFailed ? 'It failed.' : said} All output is withheld, because the values to hide in it could not be read. Call deisStatus.`,

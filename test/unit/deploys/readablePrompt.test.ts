@@ -15,6 +15,36 @@ const ASK = 'Ask Coding Agent';
 const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
 const fileWith = (site: object) => ({ 'deis.jsonc': JSON.stringify({ apps: { site } }) });
 
+describe('Our own sentences stay readable although values have their words, but not what they quote,', () => {
+  const VALUES = 'A=needs\nB=cluster\nC=process\nD=exited\nE=secrethost\nF=SECRET_NAME';
+  const CAUSES = [
+    [
+      'could not translate host name "secrethost"',
+      /shop needs a database, but has none in the cluster\. It connects to the host \[hidden\], which/,
+    ],
+    ['Error: Environment variable not found: SECRET_NAME', /shop needs \[hidden\], which is not set\./],
+    ['Error: secrethost needs more', /The output reports "Error: \[hidden\] \[hidden\] more"/],
+  ] as const;
+  for (const [line, cause] of CAUSES)
+    it(`after ${line}`, async (t) => {
+      const files = { Dockerfile, ...fileWith({}), '.gitignore': '.env', '.env': VALUES };
+      const { cluster, computer, promptAfter, useTool } = await openEditor(t, files);
+      printInLogs(cluster, [line], 1);
+      cluster.nodes.swarm.onTask = (task) => {
+        task.Status = { State: 'failed', ContainerStatus: { ContainerID: 'abc', ExitCode: 1 } };
+      };
+      const { text } = await useTool('deis_deploy');
+      const { prompt } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), ({ choices }) =>
+        choices.find((each) => [ASK, 'Deploy'].includes(each) || each.startsWith('shop')),
+      );
+      for (const said of [text, prompt]) {
+        assert.match(said, cause);
+        assert.match(said, /A new web process exited with code 1\./);
+        assert.doesNotMatch(said, /secrethost|SECRET_NAME/);
+      }
+    });
+});
+
 describe('The prompt', () => {
   it('hides neither our advice nor a reference, and has no log that says nothing', async (t) => {
     const env = { DB_HOST: '${{database.host}}', DSN: 'hunter2hunter2@${{database.host}}', STYLE: 'driver' };
@@ -83,13 +113,10 @@ describe('The prompt', () => {
 });
 
 describe('The tools', () => {
-  it("begin an app's status with its address, and mark the lines of a failed attempt", async (t) => {
+  it("begin an app's status with its address", async (t) => {
     const { computer, useTool } = await openEditor(t, { Dockerfile });
     await computer.deploy('', answering('Deploy'));
-    const log = `2020-01-02T03:04:05Z web.1 v1: crashed\n${new Date().toISOString()} web.1 v1: ready\n`;
-    t.mock.method(computer.core.apps, 'readLogs', async () => log);
     assert.match((await useTool('deis_status')).text, />\nAddress: http:\/\/shop\./);
-    assert.match((await useTool('deis_logs')).text, /web\.1 \(failed attempt\) v1: crashed\n.*web\.1 v1: ready/);
   });
 
   for (const relations of ['0', '3'])

@@ -11,6 +11,7 @@ import type { Stream } from '../../stream';
 import { stepEvent, type LogLine } from '../../../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../../system/timing';
 import { isMissingFolder } from '../containers/folderMount';
+import { findOnlyChange } from '../releases/onlyChange';
 import { hideInError, printerOf } from '../values/hideOutput';
 import { readLastLines } from '../logs/logs';
 import { watchLostTasks } from '../containers/lostTasks';
@@ -161,7 +162,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const last = new LastLines();
     for (const { text } of [...lines, ...checkOutput]) last.add(text);
     const error = new AgentError('unhealthy', `${reason} ${outcome}`, last.lines);
-    return hideInError(error, printerOf(agent.view.known.state, app, data));
+    return hideInError(error, printerOf(agent.view.known.state, app, data), findOnlyChange(old, task?.type));
   };
 
   const findFailure = watchFailures(agent, await patiently(() => earlierTasks(running), signal));

@@ -21,6 +21,7 @@ import { log, MINUTE, now, SECOND, sleep, within } from '../../system/timing';
 import { attach, type Attachment } from './attach';
 import { withDatabase } from '../values/databaseValues';
 import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
+import { findOnlyChange } from '../releases/onlyChange';
 import { hideInError, HidingQueue, printerOf } from '../values/hideOutput';
 import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../../system/unexpected';
@@ -261,7 +262,7 @@ export async function runReleaseCommand(
   if (code === 0) keepOutput([`[deis] The ${title} has succeeded.`]);
   if (stream.signal.aborted)
     log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);
-  if (code !== 0) throw hideInError(failed(describeEnd(code)), printer);
+  if (code !== 0) throw hideInError(failed(describeEnd(code)), printer, findOnlyChange(app));
   stream.signal.throwIfAborted();
   await noteContainer(undefined);
 }

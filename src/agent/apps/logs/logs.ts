@@ -8,7 +8,7 @@ import { LogLine, type Input } from '../../../protocol';
 import { jsonLines } from '../../system/lines';
 import { SECOND, sleep } from '../../system/timing';
 import { type LogQuery } from './ownLogs';
-import { lastByTime, logTime } from '../../../core/parse/appLog';
+import { lastByTime, logTime, markFailedAttempt } from '../../../core/parse/appLog';
 import { reportIfUnexpected } from '../../system/unexpected';
 
 async function* nodeLines(
@@ -45,8 +45,11 @@ export async function readLastLines(
       }),
     ),
   );
-  return lastByTime(lines, count);
+  return lastByTime(lines, count).map((line) => withAttempt(agent, query.app, line));
 }
+
+export const withAttempt = <Line extends LogLine>({ view }: Agent, app: string, line: Line): Line =>
+  markFailedAttempt(line, view.known.state.apps.find(({ name }) => name === app)?.releases);
 
 const isKnown = ({ view }: Agent, app: string): boolean => view.known.state.apps.some(({ name }) => name === app);
 

@@ -12,7 +12,7 @@ import { SECOND } from '../../system/timing';
 import type { Stream } from '../../stream';
 import type { LogGap } from '../../../core/model/apps/traffic';
 import { parseAnswer } from '../../traffic/searchFiles';
-import { requireKnownApp } from './logs';
+import { requireKnownApp, withAttempt } from './logs';
 import { askPeer } from '../../cluster/peers';
 import { REQUEST_TABLE, VITALS_TABLE } from '../../traffic/minuteTable';
 import { reportIfUnexpected } from '../../system/unexpected';
@@ -106,7 +106,7 @@ export async function searchAllLogs(agent: Agent, stream: Stream, query: LogSear
         truncated.push(line.time);
         return;
       }
-      stream.send({ event: 'log', ...line });
+      stream.send({ event: 'log', ...withAttempt(agent, query.app, line) });
       await stream.drained();
     }
   });

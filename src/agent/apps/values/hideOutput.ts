@@ -1,7 +1,7 @@
 /** Hides an app's values in what the app has printed, before that leaves the agent in a message or in the progress of a change. */
 import { isDeepStrictEqual } from 'node:util';
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
-import type { AppFacts, Diagnosis } from '../../../core/deploy/diagnosis/rule';
+import type { AppFacts, Diagnosis, Source } from '../../../core/deploy/diagnosis/rule';
 import { hideInCause } from '../../../core/hiding/hideInCause';
 import { hideGivenValues, MAX_TEXT, type NamedValue } from '../../../core/hiding/hideValues';
 import type { AppRecord } from '../../cluster/appRecord';
@@ -65,16 +65,18 @@ export function hideUnstoredValues(
 
 /**
  * The error with its lines hidden. A value such as "error" or 5432 is also a part of the message that names the cause. If the hidden
- * lines no longer show that cause, the error brings the diagnosis of the lines as they were printed.
+ * lines no longer show that cause, the error brings the diagnosis of the lines as they were printed. So it does with
+ * `onlyChange`, which its readers don't know.
  */
 export function hideInError(
   { code, message, lines = [], hasNoPort }: AgentError,
   { facts, hide }: Printer,
+  onlyChange?: Source['onlyChange'],
 ): AgentError {
   const hidden = hideInLines(lines, hide);
-  const source = { app: facts, isReleaseCommand: code === 'releaseCommandFailed' };
+  const source = { app: facts, isReleaseCommand: code === 'releaseCommandFailed', onlyChange };
   const found = hideInDiagnosis(diagnose(lines, source), hide);
-  const isShown = isDeepStrictEqual(found, diagnose(hidden, source));
+  const isShown = onlyChange === undefined && isDeepStrictEqual(found, diagnose(hidden, source));
   return new AgentError(code, message, hidden, hasNoPort, isShown ? undefined : found);
 }
 

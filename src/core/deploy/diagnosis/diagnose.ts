@@ -7,7 +7,7 @@ import { INSTALL_RULES } from './installRules';
 import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
 import { quote, type Diagnosis, type Output, type Rule, type Source } from './rule';
-import { mayBeWorker, refusedHost, SETUP_RULES, unknownService } from './setupRules';
+import { advise, mayBeWorker, noValues, refusedHost, SETUP_RULES, TABLE_RULES, unknownService } from './setupRules';
 import { SERVICE_RULES } from './serviceRules';
 import { lacksGitHistory } from './gitHistory';
 
@@ -62,11 +62,35 @@ function readOutput(printed: readonly string[], source: Source): Output {
   return { ...source, whole, text, end, crash };
 }
 
+const quoteError = (output: Output): string =>
+  lastError(output)?.cause ?? `Its last line is ${quote(output.end.split('\n').at(-1) ?? '')}.`;
+
+const SUSPECTS = {
+  nothing:
+    'This change keeps the image and the variables, so check the services that the app uses, such as its database.',
+  variables: 'This change keeps the image, so check the variables that it sets or removes, and what they point to.',
+  rollback:
+    'This image has run before, so check what has changed since: the tables of its database, a variable, or a service that it uses.',
+};
+
+/** Most rules blame the code, its packages or the app's setup. A change that keeps all of those can't be mended there. */
+function fitToChange(found: Diagnosis, output: Output): Diagnosis {
+  const { onlyChange } = output;
+  if (onlyChange === undefined) return found;
+  // A variable may lead to a database that lacks the tables.
+  const stillTrue = [...SERVICE_RULES, ...(onlyChange === 'variables' ? TABLE_RULES : [])];
+  if (stillTrue.some((rule) => rule(output)?.cause === found.cause)) return found;
+  const isMissing = noValues(output)?.cause === found.cause;
+  const nextStep = SUSPECTS[onlyChange];
+  if (isMissing) return advise(found.cause, nextStep);
+  return { cause: found.advice === undefined ? found.cause : quoteError(output), nextStep };
+}
+
 export function diagnose(printed: readonly string[], source: Source = {}): Diagnosis | undefined {
   const output = readOutput(printed, source);
   for (const rule of source.app?.isAnswering ? [asEarlierError(refusedHost)] : RULES) {
     const found = rule(output);
-    if (found !== undefined) return found;
+    if (found !== undefined) return fitToChange(found, output);
   }
   return undefined;
 }
@@ -82,11 +106,9 @@ const MIGRATION =
 export function withQuote(report: string, printed: readonly string[], found: Diagnosis | undefined): string {
   if (found?.advice === undefined) return report;
   const output = readOutput(printed, {});
-  const last = output.end.split('\n').at(-1) ?? '';
-  const cause = lastError(output)?.cause ?? `Its last line is ${quote(last)}.`;
   const migration = [...output.whole.matchAll(MIGRATION)].at(-1)?.[1];
   const place = migration === undefined ? '' : ` The last migration that it began is ${migration}.`;
-  return `${report} ${hideInCause(cause, (text) => text)}${place}`;
+  return `${report} ${hideInCause(quoteError(output), (text) => text)}${place}`;
 }
 
 export const describeDiagnosis = (found: Diagnosis | undefined): string =>

@@ -3,7 +3,7 @@ import { excerpt } from '../../parse/reply';
 import type { Crash } from './crashes';
 
 export interface Advice {
-  /** The cause, then what to do. It quotes no output except the names of variables. */
+  /** The cause, then what to do. It quotes no output except the names that `ownWords.ts` knows: those of variables, and a host. */
   readonly advice: string;
   readonly fix?: Fix;
 }
@@ -55,6 +55,8 @@ export interface Source {
   readonly isReleaseCommand?: boolean;
   /** The output is that of one request. The process has gone on, so its last line need not be the error. */
   readonly isRequest?: boolean;
+  /** Present if the image has run the same command before, so that the change has brought no new code. */
+  readonly onlyChange?: 'nothing' | 'variables' | 'rollback' | undefined;
 }
 
 export interface Output extends Source {

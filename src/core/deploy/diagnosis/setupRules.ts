@@ -92,7 +92,7 @@ const noRedis: Rule = ({ text, step, app }) => {
   return advise(cause, 'Run Add Redis, then deploy again.', { kind: 'addRedis' });
 };
 
-const noValues: Rule = ({ text, step, app }) => {
+export const noValues: Rule = ({ text, step, app }) => {
   const names = findMissingValues(text).filter((name) => !app?.configNames.includes(name));
   if (names.length === 0) return undefined;
   if (step !== undefined)
@@ -216,7 +216,8 @@ export const unknownService = rule(
   'end',
 );
 
-export const SETUP_RULES = [noDatabase, noRedis, noValues, noSqliteFile, noTable, oldSchema, refusedHost];
+export const TABLE_RULES = [noTable, oldSchema];
+export const SETUP_RULES = [noDatabase, noRedis, noValues, noSqliteFile, ...TABLE_RULES, refusedHost];
 
 export const mayBeWorker: Rule = ({ app }) => {
   if (!app?.isNewWithoutPort) return undefined;

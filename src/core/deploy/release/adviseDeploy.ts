@@ -127,7 +127,8 @@ export async function adviseOnAnswer(
 ): Promise<Advice | Pick<Released, 'warnings'> | undefined> {
   const read = async (): Promise<string[]> => {
     const log = parseLog(await deploy.run.platform.apps.readLogs(deploy.run, deploy.app, CAUSE_LINES));
-    return [...log.filter(({ version }) => version === release).map(({ text }) => text), refusal];
+    const own = log.filter(({ version, isOfFailedAttempt }) => version === release && isOfFailedAttempt !== true);
+    return [...own.map(({ text }) => text), refusal];
   };
   const found = await diagnoseApp(deploy, read, { isAnswering: isGoodAnswer(status) });
   if (found === undefined || found.advice !== undefined) return adviceOf(found);

@@ -35,6 +35,8 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly errorStatus?: number;
   /** Whole sentences, if that page is 404 or leads to another address. */
   readonly firstPage?: string;
+  /** The app's health path, if that answers and its first page is 404. Links for the user end with it. */
+  readonly answersAt?: string;
   /** On this computer: where browsers should open the app, if that is not `address`. */
   readonly browserAddress?: string;
   /** Whole sentences, if `address` begins with `http://` although the app's logins may need HTTPS. */
@@ -167,7 +169,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
   if (isServed) context.report('Waiting for the first answer', 0.9);
   const { deployer } = run.platform;
   const visit = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : {};
-  const { status, refusal } = visit;
+  const { status, refusal, answersAt } = visit;
   const httpsAddress =
     visit.needsHttps === true ? await localHttpsAddressOf(run, app).catch(() => undefined) : undefined;
   const firstPage = released.isPrivate === true ? undefined : describeFirstPage(visit, httpsAddress);
@@ -186,6 +188,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
     ...(firstPage !== undefined && { firstPage }),
+    ...(answersAt !== undefined && { answersAt }),
     ...warned,
     ...(mayShowCause && (await adviseOnAnswer(facts, warned, { status, refusal }))),
   };

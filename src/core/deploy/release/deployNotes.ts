@@ -31,7 +31,7 @@ export const warnOfSilence = ({ isSilent }: Visit): string[] =>
  * `httpsAddress` is the app's, if it has one on this computer.
  */
 export function describeFirstPage(visit: Visit, httpsAddress?: string): string | undefined {
-  const { status, leadsTo, needsHttps, needsCertificate, isClosed } = visit;
+  const { status, leadsTo, needsHttps, needsCertificate, isClosed, answersAt } = visit;
   if (leadsTo !== undefined) return `Its first page leads to ${leadsTo}, which this cluster does not serve.`;
   const notes = isClosed === true ? ['It stays closed to visitors until you turn maintenance off.'] : [];
   if (needsHttps === true)
@@ -41,7 +41,7 @@ export function describeFirstPage(visit: Visit, httpsAddress?: string): string |
         : `Its first page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
     );
   if (needsCertificate === true) notes.push(`Its first page leads to HTTPS. ${NO_CERTIFICATE}`);
-  if (status === 404)
+  if (status === 404 && answersAt === undefined)
     notes.push(
       'Its first page is 404 (not found). That is normal for an API, but for a site it means that its pages are missing.',
     );

@@ -89,6 +89,8 @@ export interface AppLogLine {
   /** The release that has printed it. */
   readonly version: number;
   readonly text: string;
+  /** It is from a change that has failed, and not from the later release with the same number. */
+  readonly isOfFailedAttempt?: boolean | undefined;
   /** Known only on the way from Docker to the kept log. */
   readonly isStderr?: boolean;
 }

@@ -6,13 +6,17 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { it, type TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
 import { visitApp } from '../../../../src/agent/apps/visit';
-import { warnOfSilence } from '../../../../src/core/deploy/release/deployNotes';
+import { describeFirstPage, warnOfSilence } from '../../../../src/core/deploy/release/deployNotes';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 
-/** `onRequest` is the router's part. It can let the visit's time run out. */
-async function warningsAfter(t: TestContext, onRequest: (socket: Socket, endTime: () => void) => void) {
+/** The router's part. It can let the visit's time run out. */
+type OnRequest = (socket: Socket, endTime: () => void, request: string) => void;
+
+async function visitWith(t: TestContext, onRequest: OnRequest, settings = DEFAULT_SETTINGS) {
   const limit = new AbortController();
-  const router = createServer((socket) => socket.once('data', () => onRequest(socket, () => limit.abort())));
+  const router = createServer((socket) =>
+    socket.once('data', (data) => onRequest(socket, () => limit.abort(), String(data))),
+  );
   await once(router.listen(0, '127.0.0.1'), 'listening');
   const { port } = router.address() as AddressInfo;
   const { get } = http;
@@ -24,10 +28,25 @@ async function warningsAfter(t: TestContext, onRequest: (socket: Socket, endTime
     t.mock.restoreAll();
     syncBuiltinESMExports();
   });
-  const served = { domain: 'test', routes: [{ app: 'shop', hosts: ['shop.test'], settings: DEFAULT_SETTINGS }] };
+  const served = { domain: 'test', routes: [{ app: 'shop', hosts: ['shop.test'], settings }] };
   const agent = { address: '127.0.0.1', router: { served }, peers: { living: [] } };
-  return warnOfSilence(await visitApp(agent as unknown as Agent, 'shop')).join();
+  return await visitApp(agent as unknown as Agent, 'shop');
 }
+
+const warningsAfter = async (t: TestContext, onRequest: OnRequest) =>
+  warnOfSilence(await visitWith(t, onRequest)).join();
+
+for (const [healthCheck, answersAt] of [
+  ['/up', '/up'],
+  ['/of-another-app', undefined],
+  ['image', undefined],
+] as const)
+  it(`An app without a home page and with the health check ${healthCheck} answers at ${answersAt ?? 'no other path'}`, async (t) => {
+    const answer: OnRequest = (socket, _, request) =>
+      socket.end(`HTTP/1.1 ${request.startsWith('GET /up ') ? 200 : 404} X\r\ncontent-length: 0\r\n\r\n`);
+    const visit = await visitWith(t, answer, { ...DEFAULT_SETTINGS, healthCheck });
+    assert.deepEqual([visit.answersAt, describeFirstPage(visit) === undefined], [answersAt, answersAt !== undefined]);
+  });
 
 it('A port that takes a request and stays silent is named at the end of a deploy', async (t) =>
   assert.match(await warningsAfter(t, (_, endTime) => endTime()), /accepts connections.*no answer.*HTTP\/1\.1/));

@@ -2,9 +2,11 @@
 import { siteOf } from '../../core/model/apps/sites';
 import { ignoreMissingApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import { newId } from '../cluster/recordStore';
+import { readRelease } from '../cluster/releaseRecord';
 import { isUnderstood, readState, type State } from '../cluster/state';
 import { patiently } from '../docker/api';
 import { waitForRouters } from '../router/waitForRouters';
+import { reportIfUnexpected } from '../system/unexpected';
 import type { Agent } from './agent';
 
 /** A new app is a site of its own, whichever plan has its name. */
@@ -18,7 +20,8 @@ export async function storeSites(state: State): Promise<void> {
   // An unreadable record may have the plan.
   const lacking = isUnderstood(state) ? state.apps.filter(({ site }) => site === undefined) : [];
   for (const app of lacking) {
-    const site = siteOf(state.apps, app);
+    const release = await readRelease(app.releases[0]).catch(reportIfUnexpected);
+    const site = siteOf(state.apps, app, release?.build?.record?.site);
     await updateApp(app.name, (record) => (record.site === undefined ? { ...record, site } : record)).catch(
       ignoreMissingApp,
     );

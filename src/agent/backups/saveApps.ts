@@ -62,7 +62,7 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
   return {
     name,
     id: app.id,
-    site: siteOf(state.apps, app),
+    site: siteOf(state.apps, app, release.build?.record?.site),
     callers: app.callers,
     release,
     scale: scaleWithoutPause(app),

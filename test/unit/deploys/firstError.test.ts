@@ -29,6 +29,12 @@ describe('The window that has deployed', () => {
     assert.deepEqual(await poll(warnings), []);
   });
 
+  it('shows a refused call, with no button that allows it unread', async (t) => {
+    const poll = await deployTwice(t);
+    const refused = { kind: 'refusedCall', subject: 'api', text: 'A call was refused.' };
+    assert.deepEqual(await poll([failing('GET /'), refused]), [['A call was refused.', 'Review…']]);
+  });
+
   it('shows none for the previous release, or for a dismissed warning', async (t) => {
     const poll = await deployTwice(t);
     assert.deepEqual(await poll([failing('POST /signup')], 1), []);

@@ -165,6 +165,34 @@ describe('The site of an app', () => {
     assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
   });
 
+  it('is that of the folder that takes the app over, also if an earlier version has done that', async (t) => {
+    const { cluster, computer, other, deploy, callersOf, makeOlder, set } = await twoSites(t, { deploys: false });
+    await deploy(other, 'shop-api');
+    computer.write({ [`mail/${BROKEN}`]: '' });
+    const accept: User = ({ kind, choices }) => (kind === 'notification' ? undefined : (choices[0] ?? 'shop'));
+    await computer.core.apps.create(CLUSTER, 'shop', CONTEXT);
+    assert.match(textOf(await computer.deployFromRow('shop', accept)), /Take over this app/);
+    assert.deepEqual(callersOf('shop-api'), []);
+    computer.remove(`mail/${BROKEN}`);
+    await computer.deployFromRow('shop', accept);
+    assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
+
+    await makeOlder();
+    await cluster.onAgent((agent) => new Reconciler(agent).run());
+    await set('shop-api', { allowedCallers: [] });
+    assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
+  });
+
+  it('covers the apps of a Compose file', async (t) => {
+    const { computer, deploy, callersOf } = await twoSites(t, { deploys: false });
+    computer.remove('deis.jsonc');
+    computer.write({
+      'compose.yaml': 'services:\n  pages:\n    build: pages\n    ports: ["80:80"]\n  api:\n    build: api\n',
+    });
+    await deploy(computer, 'shop');
+    assert.deepEqual(callersOf('shop-api'), ['shop']);
+  });
+
   it('is known to the routers before an app that joins it starts', async (t) => {
     const { cluster, computer, deploy, destroy } = await twoSites(t);
     const { site: old } = cluster.record('shop-api');

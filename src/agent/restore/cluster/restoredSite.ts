@@ -8,7 +8,7 @@ import { identify } from './restorePaths';
 
 /** The id of an older site is only a name, which another site of this cluster may have too. The restored apps must not join that one. */
 export function restoredSite(state: State, contents: Contents, app: SavedApp, backup: ClusterBackup): string {
-  const site = siteOf(contents.apps, app);
+  const site = siteOf(contents.apps, app, app.release.build?.record?.site);
   const apart = `${site}.${backup.cluster.replaceAll(/\W/g, '').slice(0, 40)}`;
   // An app may have joined the right site since the backup.
   const mayHaveJoined = ({ name, id }: AppRecord): boolean =>

@@ -37,9 +37,11 @@ export interface SiteApp {
 /** The id of an older site comes from the name of its first app, so every node and every older backup arrives at the same one. */
 export const olderSiteId = (first: string): string => `older.${first}`;
 
-export function siteOf(apps: readonly SiteApp[], app: SiteApp): string {
+/** An older app that a folder has taken over still has its own plan. `deployedWith` is the site that its release names, and decides that case. */
+export function siteOf(apps: readonly SiteApp[], app: SiteApp, deployedWith?: string): string {
   if (app.site !== undefined) return app.site;
-  const first = app.plan ? app : (apps.find(({ plan }) => plannedApp(plan, app.name) !== undefined) ?? app);
+  const owners = apps.filter(({ plan }) => plannedApp(plan, app.name) !== undefined);
+  const first = owners.find(({ name }) => name === deployedWith) ?? (app.plan ? app : (owners[0] ?? app));
   return first.site ?? olderSiteId(first.name);
 }
 

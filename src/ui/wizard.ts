@@ -20,6 +20,8 @@ export interface PickOptions<T> extends StepInfo {
   readonly items: readonly (Choice<T> | vscode.QuickPickItem)[];
   /** Says which item is preselected. If none is, the first has the focus. */
   readonly active?: (value: T) => boolean;
+  /** No item has the focus, so Enter does nothing until the user has chosen one. */
+  readonly hasNoDefault?: boolean;
   /** Gets the text in the filter when the user accepts. */
   readonly onFilter?: (text: string) => void;
 }
@@ -36,7 +38,10 @@ export async function pick<T>(options: PickOptions<T>): Promise<Outcome<T>> {
   box.items = options.items;
   const choices = box.items.filter(isChoice<T>);
   // Without a focused item, Enter does nothing.
-  box.activeItems = [...choices.filter(({ value }) => options.active?.(value) === true), ...choices].slice(0, 1);
+  box.activeItems = [...choices.filter(({ value }) => options.active?.(value) === true), ...choices].slice(
+    0,
+    options.hasNoDefault === true ? 0 : 1,
+  );
   return await showBox(box, (resolve) =>
     box.onDidAccept(() => {
       options.onFilter?.(box.value);

@@ -5,6 +5,7 @@ import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';
 import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';
 import { PRODUCTION_LINES } from '../../src/core/model/cluster/production';
+import { appsRow } from '../../src/ui/apps/appRows';
 import { productionRow } from '../../src/ui/production/productionRow';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import type { Row } from '../../src/ui/rows/row';
@@ -98,6 +99,14 @@ describe('The tree of a Swarm cluster on this computer', () => {
     assert.match(row.facts.description ?? '', /kernel fix waits for a reboot/);
     assert.equal(linesOf(row).at(-1), 'Reboots: a kernel fix waits on 1 node');
     assert.match((child(row, 'Reboots').facts.tooltip as MarkdownString).value, /home.?-3.*Update Nodes/s);
+  });
+
+  it("ends an app's row with its memory, after all that may need attention", () => {
+    const shop = { id: 'shop', owner: '', structure: { web: 1 }, isPrivate: true, memoryMb: 130 };
+    const apps = { appsOf: () => ({ apps: [shop] }), currentDetailsOf: () => undefined };
+    const running = { ...cluster, platform: { state: 'complete' } } as ClusterSnapshot;
+    const row = appsRow(running, { apps, deploys: { building: () => [] } } as never) ?? assert.fail();
+    assert.deepEqual(linesOf(row), ['shop: 1 running · private · 130 MB']);
   });
 
   it('has no price, and no words of Deis or DigitalOcean', () => {

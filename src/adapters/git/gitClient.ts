@@ -6,7 +6,7 @@ import { checkVersion, readGitFolder, runGitOrThrow } from './repository';
 import { runGit, type GitResult, type GitRun } from './runGit';
 import { makeSnapshot } from './snapshot';
 import { HOST_ALIAS, writeSshFiles } from './sshFiles';
-import { readHistory } from './history';
+import { readHistory, sharesHistory } from './history';
 
 const BRANCH = 'refs/heads/master';
 
@@ -15,6 +15,8 @@ export const createGitClient = (findProgram: () => Promise<string>): GitClient =
   read: async (folder, signal) => await read({ program: await findProgram(), folder, signal }),
   readHistory: async (folder, released, signal) =>
     await readHistory(released, { program: await findProgram(), folder, signal }),
+  sharesHistory: async (folder, commits, signal) =>
+    await sharesHistory(commits, { program: await findProgram(), folder, signal }),
   async listTracked(folder, signal) {
     const run = { program: await findProgram(), folder, signal };
     return (await runGitOrThrow(['ls-files', '-z', '--recurse-submodules'], run)).stdout.split('\0');

@@ -45,3 +45,14 @@ export async function readHistory(released: string | undefined, given: GitRun): 
     isShallow: isShallow === 'true',
   };
 }
+
+/** Rejects if the folder has no commit. */
+export async function sharesHistory(commits: readonly string[], given: GitRun): Promise<'yes' | 'no' | 'unknown'> {
+  const run = { ...given, environment: READ_ONLY };
+  const { stdout: facts } = await runGitOrThrow(['rev-parse', '--is-shallow-repository', 'HEAD'], run);
+  const { stdout } = await runGit(['rev-list', '--no-walk', '--ignore-missing', ...commits, '--'], run);
+  const known = stdout.match(/^[\da-f]+/gm) ?? [];
+  if (known.length === 0) return 'unknown';
+  if ((await runGit(['merge-base', 'HEAD', ...known], run)).exitCode === 0) return 'yes';
+  return facts.startsWith('true') ? 'unknown' : 'no';
+}

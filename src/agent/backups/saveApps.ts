@@ -64,6 +64,7 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
     id: app.id,
     site: siteOf(state.apps, app, release.build?.record?.site),
     callers: app.callers,
+    copyOf: app.copyOf,
     release,
     scale: scaleWithoutPause(app),
     formerScale: formerScaleWithoutPause(app),

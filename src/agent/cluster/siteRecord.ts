@@ -9,6 +9,8 @@ const Id = v.pipe(v.string(), v.regex(/^[\w.-]{1,200}$/));
 export const SITE_FIELDS = {
   id: v.optional(Id),
   site: v.optional(Id),
+  /** See `core/model/apps/stagingCopies.ts`. */
+  copyOf: v.optional(v.object({ app: AppName, id: v.optional(Id) })),
   callers: v.optional(
     v.pipe(v.array(v.object({ app: AppName, id: v.optional(Id) })), v.maxLength(SETTING_LIMITS.allowedCallers)),
   ),

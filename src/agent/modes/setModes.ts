@@ -130,7 +130,10 @@ export async function setModes(agent: Agent, stream: Stream, { app, ...changes }
   const { modes, generated } = decidePassword(site, changes);
   const ofSite = { ...modes, ...decideMaintenance(site, changes) };
   const ofApp = changes.areJobsOff === undefined ? {} : { areJobsOff: changes.areJobsOff || undefined };
-  const edit = (record: AppRecord): AppRecord => withModes(record, { ...ofSite, ...(record.name === app && ofApp) });
+  const original = state.apps.find(({ name }) => name === changes.copyOf);
+  const ofCopy = original && { copyOf: { app: original.name, id: original.id } };
+  const edit = (record: AppRecord): AppRecord =>
+    withModes(ofCopy ? { ...record, ...ofCopy } : record, { ...ofSite, ...(record.name === app && ofApp) });
   const concerned = Object.keys(ofSite).length > 0 ? site : site.slice(0, 1);
   await gate(
     agent,

@@ -24,6 +24,7 @@ import { APP_FILE } from '../model/apps/appFile';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
+import { chooseAppOfFile } from './flow/draft/appOfFile';
 import { draftOfRunning } from './flow/draft/draftOfRunning';
 import { describeCodeOnly } from './flow/code/codeOnly';
 import { appsWithSql, compareFile } from './flow/file/proposeFile';
@@ -104,10 +105,11 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         { isWholeFolder: true, cluster, app, source: { kind: 'docker', folder: given } },
         app,
       );
-      const text = await draftOfRunning(flow, cluster, app, folder);
       const isWritten = !(await hasAppFile({ parts }, { folder }));
+      const chosen = isWritten ? await chooseAppOfFile(flow, cluster, app, folder) : { app, warning: undefined };
+      const text = await draftOfRunning(flow, cluster, chosen.app, folder);
       if (isWritten) await writeNewFile(folder, APP_FILE, text);
-      return { folder, text, isWritten };
+      return { ...chosen, folder, text, isWritten };
     },
     editAppFile: (folder: string, app: string, edits: readonly KeyEdit[]) =>
       editAppFile(tools.folders, folder, app, edits),

@@ -87,6 +87,8 @@ export interface GitClient {
   read(folder: string, signal: AbortSignal): Promise<GitState>;
   /** Looks for the commit `released`, which also counts if it was amended or rebased. Rejects if the folder has no commit. */
   readHistory(folder: string, released: string | undefined, signal: AbortSignal): Promise<History>;
+  /** Whether HEAD has an ancestor in common with one of the commits. `unknown`: the clone lacks them all, or is too shallow to tell. */
+  sharesHistory(folder: string, commits: readonly string[], signal: AbortSignal): Promise<'yes' | 'no' | 'unknown'>;
   /** The paths in the folder that git tracks. Rejects if it is in no repository. */
   listTracked(folder: string, signal: AbortSignal): Promise<string[]>;
   /** Resolves with the exit code of `git push`. `write` receives its output. */

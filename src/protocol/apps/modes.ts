@@ -22,6 +22,7 @@ export const Modes = v.object({
 
 export const MODES_NEED = { version: 10, feature: 'A password, paused work or maintenance' } as const;
 
+/** This covers `copyOf` too, which always comes with a pause. */
 const stopsWorkers = ({ areJobsOff, isClosed }: ModeChanges): boolean => areJobsOff === true || isClosed === true;
 
 export const MODE_STREAMS = {
@@ -39,6 +40,7 @@ export const MODE_STREAMS = {
       areJobsOff: v.optional(v.boolean()),
       isClosed: v.optional(v.boolean()),
       page: v.optional(validatedText(pageProblem)),
+      copyOf: v.optional(AppName),
     }),
     result: v.object({
       apps: v.array(v.string()),

@@ -150,5 +150,7 @@ export const App = v.object({
   modes: v.optional(Modes),
   /** Absent at an agent before version 11. */
   callers: v.optional(Callers),
+  /** The app that it is a staging copy of. */
+  copyOf: v.optional(v.string()),
 });
 export type App = v.InferOutput<typeof App>;

@@ -175,6 +175,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Memory', memory && `about ${memory}, for all its processes together`],
+      ['Staging copy of', app.copyOf],
       ['Owner', app.owner === '' ? undefined : app.owner],
       ['Address', describeAddress(app, hostOf)],
       ['HTTPS', explainHttps(cluster, app)],

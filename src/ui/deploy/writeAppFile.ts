@@ -11,6 +11,7 @@ import { showInfo } from '../dialogs';
 import { saveEditors, showLine } from '../localFiles';
 import { TextDocuments } from '../textDocuments';
 import { callerOf } from './forProgram';
+import { stagingQuestions } from './offerStaging';
 
 /** Created with the first comparison. */
 let drafts: TextDocuments | undefined;
@@ -35,8 +36,13 @@ export const writeAppFile: Command = async (services, call) => {
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so its apps have no ${APP_FILE}.`);
   if (call.by === 'program') {
     const given = call.args.absolutePath('folder');
-    const { folder, ...written } = await core.deploys.writeAppFile(cluster, app, given, callerOf(services, core));
-    return { file: path.join(folder, APP_FILE), ...written };
+    const { folder, text, isWritten, warning } = await core.deploys.writeAppFile(
+      cluster,
+      app,
+      given,
+      callerOf(services, core),
+    );
+    return { file: path.join(folder, APP_FILE), text, isWritten, ...(warning !== undefined && { warning }) };
   }
   const folder = await findFolder(services, found);
   if (folder !== undefined) await writeFileForUser(services, found, folder);
@@ -45,11 +51,13 @@ export const writeAppFile: Command = async (services, call) => {
 
 export async function writeFileForUser(
   services: Services,
-  { core, cluster, app }: FoundApp,
+  { core, cluster, app: asked }: FoundApp,
   given: string,
 ): Promise<void> {
   await saveEditors(given);
-  const { folder, text, isWritten } = await core.deploys.writeAppFile(cluster, app, given, callerOf(services, core));
+  const { questions, ...rest } = callerOf(services, core);
+  const caller = { ...rest, questions: { ...questions, staging: stagingQuestions(services) } };
+  const { app, folder, text, isWritten } = await core.deploys.writeAppFile(cluster, asked, given, caller);
   const file = path.join(folder, APP_FILE);
   if (isWritten) {
     await showLine(file, 1);

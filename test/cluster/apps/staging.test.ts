@@ -127,6 +127,15 @@ it('A site has a staging copy, and closes for a night', { timeout: 1_200_000 }, 
         const inside = await deis('run -a shop wget -qO- http://staging-api.internal/me');
         assert.match(inside, /one anonymous/);
 
+        const listed = await apps.list(id, context.signal);
+        assert.deepEqual(
+          ['shop', 'staging', 'staging-api'].map((app) => listed.find((each) => each.id === app)?.copyOf),
+          [undefined, 'shop', 'shop'],
+        );
+        const [, memory = ''] = /^Memory: (\d+) MB/m.exec(await deis('info -a staging-api')) ?? [];
+        t.diagnostic(`One idle process of Node uses ${memory} MB.`);
+        assert.ok(Number(memory) > 4 && Number(memory) < 100, memory);
+
         const copy = copies.at(-1)?.address ?? assert.fail();
         const profile = mkdtempSync(path.join(stage.folder, 'browser-'));
         await inBrowser(profile, async (page) => {

@@ -411,7 +411,9 @@ describe('A folder that runs, and is deployed under a second name', () => {
     for (const app of ['blog', 'staging']) await computer.core.apps.create(CLUSTER, app, CONTEXT);
     const other = new Computer(t, cluster, { ...FILES, 'client/code': 'blog' });
     other.commit();
-    assert.doesNotMatch(textOf(await other.deployFromRow('blog', firstButton)), /staging copy/);
+    const shown = await other.deployFromRow('blog', answering('Deploy', 'another project'));
+    assert.doesNotMatch(textOf(shown), /staging copy/);
+    assert.ok(cluster.running('blog'));
     assert.match(textOf(await computer.deployFromRow('staging', firstButton)), /already runs as live/);
   });
 });

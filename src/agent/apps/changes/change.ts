@@ -252,6 +252,7 @@ async function carryOut(
       modes,
       site: record.site,
       callers: record.callers,
+      copyOf: record.copyOf,
     }));
   } catch (error) {
     throw await undo(agent, stream, { name, checkLock, hasMadeRoom }, error);

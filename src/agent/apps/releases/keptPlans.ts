@@ -10,7 +10,7 @@ import { type State, readState } from '../../cluster/state';
 import { patiently } from '../../docker/api';
 import type { Agent } from '../agent';
 import { joinSite } from '../sites';
-import { runningCommit } from './pushedCommits';
+import { keptCommits, runningCommit } from './pushedCommits';
 import { hasImage, stoppedTypesOf } from './releases';
 
 export function findPlan({ apps }: Pick<State, 'apps'>, app: string): StoredPlan | undefined {
@@ -45,6 +45,7 @@ export async function readPlan(_agent: Agent, app: string): Promise<Result<'read
     builtOn: record?.builtOn,
     origin: build?.origin,
     commit: record && runningCommit(record),
+    keptCommits: record && keptCommits(record),
     image: record?.releases[0]?.tag ?? '',
     port: build?.port,
     pulled: build?.pulled,

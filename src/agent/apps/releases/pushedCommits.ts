@@ -38,3 +38,8 @@ export function runningCommit(app: AppRecord): ReleasedCommit | undefined {
 /** What the next push should be based on: the code that runs, and the last push. The two differ after a rollback. */
 export const expectedCommits = (app: AppRecord): ReleasedCommit[] =>
   [runningCommit(app), commitOfPush(app, lastPushOf(app))].filter((commit) => commit !== undefined);
+
+/** The ids, newest first. */
+export const keptCommits = ({ releases }: AppRecord): string[] => [
+  ...new Set(releases.flatMap((release) => release.commit?.id ?? release.push?.commit ?? [])),
+];

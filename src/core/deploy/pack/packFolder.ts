@@ -73,6 +73,11 @@ async function hashSharedSchema(folders: FolderReader, root: string, place: stri
   return member && (await hashSchema(await openProject(readerOfWorkspace(folders, member), folder), member.loadedCode));
 }
 
+/** The `scheduler` of an app's folder, before that is packed. */
+export async function findScheduler(folders: FolderReader, folder: string): Promise<string | undefined> {
+  return findPackage(await readWholeCode(await openProject(folders, folder)), SCHEDULERS)?.sign;
+}
+
 /** Makes a folder ready for its upload: in the editor, and on a node after a git push. */
 export async function packFolder(
   folders: FolderReader,

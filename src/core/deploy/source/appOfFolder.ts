@@ -27,12 +27,7 @@ async function findTop({ folders }: DeployTools, folder: string, { app, plan }: 
   return top;
 }
 
-export async function hasCommit(
-  { folders, git }: DeployTools,
-  folder: string,
-  { commit }: RunningApp,
-  signal: AbortSignal,
-) {
+async function hasCommit({ folders, git }: DeployTools, folder: string, { commit }: RunningApp, signal: AbortSignal) {
   // A Mac without git offers to install it whenever it is called.
   if (commit === undefined || (await folders.placeInRepository(folder)) === undefined) return false;
   const history = await git.readHistory(folder, commit.id, signal).catch(() => undefined);

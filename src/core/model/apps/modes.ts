@@ -24,6 +24,8 @@ export interface ModeChanges {
   readonly isClosed?: boolean | undefined;
   /** The HTML that visitors of the closed site see. */
   readonly page?: string | undefined;
+  /** Records that the site is a staging copy of this app. Only a deploy sets it. */
+  readonly copyOf?: string | undefined;
 }
 
 export interface ChangedModes {

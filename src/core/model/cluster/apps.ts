@@ -43,6 +43,8 @@ export interface App {
   readonly isPaused?: true;
   /** Absent if none is on. */
   readonly modes?: AppModes;
+  /** The app that it is a staging copy of, until that is destroyed. */
+  readonly copyOf?: string;
 }
 
 /** Whether its processes or its requests fail now. */

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { APP_FILE } from '../../../model/apps/appFile';
 import { ClusterError } from '../../../model/errors';
+import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import { findFile } from '../file/findFile';
 import { compareFile } from '../file/proposeFile';
 import type { FolderRequest } from '../shared/deployment';
@@ -10,6 +11,7 @@ import type { Note } from '../../guess/frameworks/framework';
 import type { WrittenDraft } from '../../guess/templates/writeDraft';
 import { readRunning } from '../file/readDeclared';
 import { findSource } from '../shared/findSource';
+import { chooseAppOfFile } from './appOfFile';
 import { draftOfRunning } from './draftOfRunning';
 import { compareDraft, readDraft, warningsOf } from './readDraft';
 
@@ -22,6 +24,12 @@ const filesOf = ({ folder, draft }: WrittenDraft): Drafted[] => [
   [path.join(folder, draft.file), draft.dockerfile],
   [path.join(folder, draft.ignoreFile), draft.dockerignore],
 ];
+
+/** Only the user can tell which of several apps is production, so the coding agent then asks her to write the file. */
+async function draftIfSafe(flow: Flow, cluster: ClusterSnapshot, app: string, folder: string) {
+  const { warning } = await chooseAppOfFile(flow, cluster, app, folder);
+  return warning === undefined ? await draftOfRunning(flow, cluster, app, folder) : undefined;
+}
 
 async function draftMissing(flow: Flow, request: FolderRequest & { readonly app: string }): Promise<Drafted[]> {
   const { cluster, app } = request;
@@ -36,7 +44,7 @@ async function draftMissing(flow: Flow, request: FolderRequest & { readonly app:
   const isReleased = cluster && (await readRunning(flow, cluster, [app])).apps.get(app)?.isReleased === true;
   const { draft } = isReleased ? drafted : await compareDraft(flow, request, app, drafted);
   const text = isReleased
-    ? await draftOfRunning(flow, cluster, app, source.folder).catch((error: unknown) => {
+    ? await draftIfSafe(flow, cluster, app, source.folder).catch((error: unknown) => {
         if (ClusterError.is(error, 'invalidInput')) return undefined;
         throw error;
       })

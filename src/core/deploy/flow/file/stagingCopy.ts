@@ -1,14 +1,13 @@
 /** A folder that runs already, and is deployed under a second name, is usually a copy for staging. */
-import path from 'node:path';
 import { setModes } from '../../../apps/setModes';
-import { suggestAppName } from '../../../model/apps/appRules';
 import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
-import { describeOrigin } from '../../../model/deploys/origin';
 import { buildOf } from '../../file/appFile';
 import type { AppKeys } from '../../file/schema';
-import { hasCommit } from '../../source/appOfFolder';
+import { findScheduler } from '../../pack/packFolder';
+import type { Scheduler } from '../shared/caller';
 import type { Flow } from '../shared/flow';
 import type { ComparedFile } from './proposeFile';
+import { findSitesOfFolder, namesakeOf, originalsOf } from './sitesOfFolder';
 
 /** A site that has no release yet. */
 interface Copy {
@@ -18,37 +17,21 @@ interface Copy {
   readonly isDraft?: boolean;
 }
 
-const namesakeOf = (flow: Flow, folder: string): string | undefined =>
-  suggestAppName(flow.plans.rules, path.basename(folder));
-
-/** The running app that this window has deployed the folder as, that has its name, or that was built from the same place in its history. */
-async function findOriginal(flow: Flow, cluster: ClusterSnapshot, copy: Copy) {
-  const { folder, first, isDraft } = copy;
-  const { id } = cluster;
-  const build = first && buildOf(first);
-  const top = await flow.parts.deps.deployTools.folders.placeInRepository(folder);
-  const usual = flow.questions.staging?.usualAppOf(cluster, folder);
-  const namesake = namesakeOf(flow, folder);
-  return await flow.display.step(`Reading the apps of ${cluster.name}`, async (context) => {
-    const all = await flow.apps.list(id, context.signal);
-    const { password, areJobsOff } = all.find((each) => each.id === copy.app)?.modes ?? {};
-    const isCopyProtected = password !== undefined && areJobsOff === true;
-    const released = all.filter(({ structure }) => Object.keys(structure).length > 0);
-    const running = await Promise.all(
-      released.map(async ({ id: app }) => ({ app, ...(await flow.plans.read(id, app, context)) })),
-    );
-    for (const each of running) {
-      const { app, plan, origin } = each;
-      // Another Dockerfile of the folder makes another app, unless the file of the running one names it now.
-      const isSameBuild = describeOrigin(origin && { ...origin, top }) === describeOrigin(build && { ...build, top });
-      const isSameFile = plan?.isFromFile === true && isDraft !== true;
-      if ((plan?.app ?? app) !== app || !(isSameBuild || isSameFile)) continue;
-      if (app === usual || app === namesake) return { app, isCopyProtected };
-      if (origin?.top === top && (await hasCommit(flow.parts.deps.deployTools, folder, each, context.signal)))
-        return { app, isCopyProtected };
-    }
-    return undefined;
+/** `isSettled`: an earlier try has made the copy already. */
+async function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, app, first, isDraft }: Copy) {
+  const { staging } = flow.questions;
+  const sites = await findSitesOfFolder(flow, cluster, {
+    folder,
+    build: first && buildOf(first),
+    hasFile: isDraft !== true,
   });
+  const { copyOf, modes } = sites.all.find(({ id }) => id === app) ?? {};
+  if (copyOf !== undefined)
+    return { app: copyOf, isSettled: modes?.password !== undefined && modes.areJobsOff === true };
+  let [original] = originalsOf(sites, sites.sure);
+  if (original === undefined && sites.possible.length > 0)
+    original = await staging?.chooseOriginal?.(folder, originalsOf(sites, sites.possible));
+  return original === undefined ? undefined : { app: original, isSettled: false };
 }
 
 /** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so a program needs none. */
@@ -61,22 +44,43 @@ export async function findFirstCopy(flow: Flow, cluster: ClusterSnapshot | undef
   return name === undefined ? undefined : { name, isHere: false };
 }
 
-/** Call it before anything is created. */
-export async function wantsStaging(flow: Flow, cluster: ClusterSnapshot, compared: ComparedFile): Promise<boolean> {
+async function findSchedulers({ parts }: Flow, { apps }: ComparedFile): Promise<Scheduler[]> {
+  const found: Scheduler[] = [];
+  for (const { declared, source } of apps) {
+    if (source.kind !== 'docker' || declared.processes?.['web']?.count === 0) continue;
+    const library = await findScheduler(parts.deps.deployTools.folders, source.folder);
+    if (library !== undefined) found.push({ app: declared.name, library });
+  }
+  return found;
+}
+
+/** The original, if the user wants a staging copy of it. Call it before anything is created. */
+export async function askForStaging(
+  flow: Flow,
+  cluster: ClusterSnapshot,
+  compared: ComparedFile,
+): Promise<string | undefined> {
   const { staging } = flow.questions;
   const { app, named, proposal } = compared;
   const [first] = named;
-  if (staging === undefined || first?.name !== app || proposal.isReleased) return false;
+  if (staging === undefined || first?.name !== app || proposal.isReleased) return undefined;
   const original = await findOriginal(flow, cluster, { ...compared, first });
-  // A new try of a copy asks no more.
-  return original?.isCopyProtected === false && (await staging.offer({ cluster, app }, original.app));
+  if (original === undefined || original.isSettled) return undefined;
+  return (await staging.offer({ cluster, app }, original.app, await findSchedulers(flow, compared)))
+    ? original.app
+    : undefined;
 }
 
 /** The apps exist, and the cluster has their plan, so one password covers them all. An error stops the deploy before its first build. */
-export async function protectCopy(flow: Flow, cluster: ClusterSnapshot, { app, named }: ComparedFile): Promise<void> {
+export async function protectCopy(
+  flow: Flow,
+  cluster: ClusterSnapshot,
+  { app, named }: ComparedFile,
+  copyOf: string,
+): Promise<void> {
   const { password, warnings } = await flow.display.step(`Protecting ${app}`, async (context) => {
     for (const { name } of named.slice(1)) await setModes(flow, cluster.id, name, { areJobsOff: true }, context);
-    return await setModes(flow, cluster.id, app, { password: 'on', areJobsOff: true }, context);
+    return await setModes(flow, cluster.id, app, { password: 'on', areJobsOff: true, copyOf }, context);
   });
   if (password !== undefined) flow.questions.staging?.showPassword(app, password, warnings);
 }

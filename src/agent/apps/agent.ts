@@ -49,6 +49,8 @@ export interface Agent {
   folders?: FolderReport[];
   /** The same for the memory of its processes. */
   memory?: Report['memory'];
+  /** What this node reports while its isolation of sites is incomplete. */
+  isolationGaps?: Report['isolationGaps'];
   /** The fingerprints of the access keys that this node has last given to its sshd. */
   appliedKeys?: string[];
   /** Since when this node has a reboot due. */

@@ -3,9 +3,11 @@ import { addressesOf } from '../cluster/clusterView';
 import type { State } from '../cluster/state';
 import type { OwnCertificates } from '../https/ownCertificates';
 import { readNodeKind } from '../limits/budget';
+import { planCalls } from '../router/calls';
 import { withMissedGates } from '../router/gates';
 import { parseRotation, PROCESS_MAP } from '../router/processMap';
 import { allNames, planRoutes } from '../router/routes';
+import { findTrustedBridge } from '../router/trustedNetworks';
 import { readIfPresent } from '../system/files';
 
 /** The processes that the running router uses. Its file names no release, so they count as the current one's. A reboot deletes the file. */
@@ -47,7 +49,8 @@ export async function keepRoutes(
     const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
     const reports = peers.living.flatMap((address) => peers.lastReport(address) ?? []);
     const routing = planRoutes({ ...state, apps: withMissedGates(state.apps, reports) }, nodes);
-    await router.serve({ ...routing, hasFront, tls: certificates.plan(routing.routes.flatMap(allNames)) });
+    await router.serve({
+ ...routing, hasFront, calls: planCalls(state.apps), bridge: await findTrustedBridge(routing.trustedProxies), tls: certificates.plan(routing.routes.flatMap(allNames)) });
     if (dockerStarts.join() === router.dockerStarts.join()) return;
     router.dockerStarts = dockerStarts;
     news.announce();

@@ -47,6 +47,8 @@ async function readReport(agent: Agent): Promise<Report> {
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     gates: listGates(agent.view.known.state.apps),
+    refusedCalls: agent.router.refusedCalls,
+    isolationGaps: agent.isolationGaps,
     agentVersion: VERSION,
     rebootDueSince: agent.rebootDueSince,
     updatesFailSince: agent.updatesFailSince,
@@ -79,6 +81,7 @@ async function readProgress({ containers, images, router }: Agent, app: string):
   const { served } = router;
   const route = served?.routes.find((candidate) => candidate.app === app);
   const hosts = route === undefined ? [] : allNames(route);
+  const calls = served?.calls?.find(({ target }) => target === app);
   return {
     tags: [...images.stored],
     gitRevision,
@@ -92,6 +95,8 @@ async function readProgress({ containers, images, router }: Agent, app: string):
       certificates: served.tls?.certificates.flatMap(({ host, id }) => (hosts.includes(host) ? id : [])),
       gateChangedAt: route?.gate && (route.gate.gateChangedAt ?? 0),
       settings: route && routedSettings(route.settings),
+      site: calls?.site,
+      callers: calls && [...calls.callers],
       trustedProxies: [...(served.trustedProxies ?? [])],
     },
   };

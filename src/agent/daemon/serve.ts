@@ -29,6 +29,7 @@ import { needsNameRelay, relayNames } from '../setup/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../../protocol';
 import { internalHosts } from '../../core/model/cluster/names';
 import { settingsOf } from '../cluster/appRecord';
+import { enterContainers } from '../router/callers';
 import { InternalNames } from '../router/internalNames';
 import { OwnContainers } from '../router/ownContainers';
 import { Router } from '../router/router';
@@ -112,6 +113,7 @@ export async function serve(address: string, user: string): Promise<void> {
 
   if (await needsNameRelay())
     await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
+  repeat('callers', SECOND, enterContainers((gaps) => (agent.isolationGaps = gaps)), containers.hints);
   // Before other nodes can ask: an empty report would take this node's processes out of their routers.
   await containers.refresh().catch(reportIfUnexpected);
   await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');
@@ -138,6 +140,7 @@ export async function serve(address: string, user: string): Promise<void> {
     if (view.hasQuorum) await health.run(readReported(peers));
   });
   repeat('router', SECOND, route, routeHints);
+  repeat('refused calls', 3 * SECOND, () => router.readRefusals());
   const names = new InternalNames();
   const addNames = () =>
     names.run(

@@ -11,6 +11,9 @@ export const BUSYBOX = '/.deis/busybox';
 export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
 /** The lines that every container of an app gets in its /etc/hosts. */
 export const INTERNAL_HOSTS = `${RUN_FOLDER}/internal-hosts`;
+/** The script that enters a container, and the folder in which it does so. `router/callers.ts` describes both. */
+export const ENTER_PATH = '/usr/local/lib/deis/enter-container';
+export const CALLERS_FOLDER = `${RUN_FOLDER}/callers`;
 /** Has the mounts of buckets. It is outside the agent's own folders, because those are deleted recursively when a server leaves. */
 export const FOLDER_MOUNTS = '/run/deis-folders';
 /** The exit code after SIGKILL. */
@@ -56,6 +59,10 @@ export type ListedContainer = v.InferOutput<typeof Listed>;
 /** This node's containers that have all `labels`. Needs no quorum. */
 export const listContainers = (labels: readonly string[], { all = false } = {}): Promise<ListedContainer[]> =>
   readDocker(v.array(Listed), '/containers/json', { query: { all }, filters: { label: labels }, idleMs: 4_000 });
+
+/** One-off commands keep no log. */
+export const hasLog = ({ State, Labels: labels }: ListedContainer): boolean =>
+  State !== 'created' && !(LABEL.owner in labels);
 
 const Inspected = v.object({
   /** Its /etc/hosts, as a path of the node. */

@@ -74,7 +74,6 @@ export async function createRun(runId: string, app: AppRecord, job: AppJob, dueA
     ],
     env: [SIGNAL_GROUP, ...(dueAt === undefined ? [] : [`DEIS_DUE_AT=${new Date(dueAt).toISOString()}`])],
     labels: {
-      [LABEL.app]: app.name,
       [LABEL.version]: `${release?.version ?? 0}`,
       [LABEL.job]: job.id,
       [LABEL.jobName]: job.name,

@@ -1,5 +1,6 @@
 /** The table from which HAProxy chooses a process. The agent changes it without a reload. */
 import { RUN_FOLDER } from '../system/files';
+import { callEntries } from './calls';
 import { gateEntries } from './gateMap';
 import { allProcesses, type Route, type Routing, type Server } from './routes';
 
@@ -45,13 +46,14 @@ function listCookieTargets({ app, servers, spares }: Route) {
   return [...servers, ...upcoming].map(({ id }) => [`${id}/${app}`, id] as const);
 }
 
-/** The address of each process by `@ID`, the id of each that a cookie may name by `ID/APP`, the gates, and then the entry of each app. */
+/** The address of each process by `@ID`, the id of each that a cookie may name by `ID/APP`, the gates, the allowed calls, and then the entry of each app. */
 export function processMap(routing: Routing): Map<string, string> {
   const { routes } = routing;
   return new Map([
     ...routes.flatMap(allProcesses).map(({ id, address, port }) => [`@${id}`, `${address}:${port}`] as const),
     ...routes.flatMap(listCookieTargets),
     ...gateEntries(routing),
+    ...callEntries(routing.calls),
     ...routes.map((route) => [route.app, describeProcesses(route)] as const),
   ]);
 }

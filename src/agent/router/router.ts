@@ -10,6 +10,7 @@ import { backendName, backendServers } from './appBackends';
 import { gateEntries } from './gateMap';
 import { PROCESS_MAP, processMap } from './processMap';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
+import { addRefusals, READ_REFUSALS, type RefusedCall } from './refusals';
 import { allProcesses, type Routing } from './routes';
 import { Handover } from './handover';
 import { Crowd, parseConnections, READ_CONNECTIONS, servesHttps } from './keepAlive';
@@ -61,6 +62,7 @@ export class Router {
   dockerStarts: string[] = [];
   /** A reload empties the table of good answers. */
   reloadedAt = 0;
+  refusedCalls: RefusedCall[] = [];
   /** Gets the new requests to an app whenever the counters are read. */
   onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
   readonly #counting = pLimit(1);
@@ -142,6 +144,12 @@ export class Router {
     });
   }
 
+  async readRefusals(): Promise<void> {
+    if (this.served === undefined) return;
+    const answer = await command(this.#haproxy.root + WORKER_SOCKET, READ_REFUSALS);
+    this.refusedCalls = addRefusals(this.refusedCalls, answer);
+  }
+
   async readGoodAnswers(keys: readonly number[]): Promise<GoodAnswers[]> {
     return parseGoodAnswers(await command(this.#haproxy.root + WORKER_SOCKET, showGoodAnswers(keys)));
   }
@@ -185,7 +193,7 @@ export class Router {
   async #reload(): Promise<void> {
     // A router that is down has no counters to save.
     await command(this.#haproxy.root + WORKER_SOCKET, STOP_COUNTERS, 2 * SECOND)
-      .then(() => this.readCounters())
+      .then(() => Promise.all([this.readCounters(), this.readRefusals()]))
       .catch(reportIfUnexpected);
     // Unlike `systemctl reload`, this answers when the new process serves.
     const answer = await command(this.#haproxy.root + MASTER_SOCKET, 'reload').catch(reportIfUnexpected);

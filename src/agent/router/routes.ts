@@ -3,6 +3,7 @@ import { isWildcard, parentOf, withoutWildcards } from '../../core/model/apps/wi
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';
+import type { AllowedCalls } from './calls';
 import { gateOf, type Gate } from './gates';
 
 export interface Server {
@@ -66,6 +67,10 @@ export interface Routing {
   readonly domain: string | undefined;
   readonly routes: readonly Route[];
   readonly trustedProxies?: readonly string[] | undefined;
+  /** The network of Docker's bridge, if it overlaps those of the trusted proxies. */
+  readonly bridge?: string | undefined;
+  /** Absent: no app may call any. */
+  readonly calls?: readonly AllowedCalls[];
   /** The cluster is on the user's computer, where a proxy takes the requests and says which came over HTTPS. */
   readonly hasFront?: boolean;
   /** The router has so many connections that it must close idle ones soon. */

@@ -9,6 +9,7 @@ import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';
 import { fenceRules } from '../router/portFence';
+import { keepOnNodeRules } from '../router/trustedNetworks';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
 
@@ -40,6 +41,8 @@ const INTERNAL: Chain = {
   name: 'DEIS-INTERNAL',
   entry: ['PREROUTING', '-i', 'docker0', '-d', INTERNAL_ROUTER.forApps],
 };
+
+const PUBLIC: Chain = { table: 'nat', name: 'DEIS-PUBLIC', entry: ['PREROUTING', '-i', 'docker0'] };
 
 const newConnections = (name: string, chain: string): Chain => ({
   table: 'mangle',
@@ -150,6 +153,9 @@ export async function applyFirewall(members: readonly string[]): Promise<void> {
   await raiseConnectionLimit();
   await applyChain(INTERNAL, [`-p tcp -j REDIRECT --to-ports ${PORTS.router}`]).catch((error: unknown) =>
     log(`Apps can't reach each other by their internal names: ${messageOf(error)}`),
+  );
+  await applyChain(PUBLIC, await keepOnNodeRules(members)).catch((error: unknown) =>
+    log(`An app may pass for a trusted proxy at other nodes: ${messageOf(error)}`),
   );
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
   await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>

@@ -5,6 +5,7 @@ import type { Agent } from '../apps/agent';
 import { addressesOf, type ClusterView } from '../cluster/clusterView';
 import { readMembers } from '../cluster/members';
 import { fenceRules, openFence, readDockerStart } from '../router/portFence';
+import { keepOnNodeRules } from '../router/trustedNetworks';
 import { mustRun, runProgram } from '../system/program';
 import { log, repeat, SECOND, type Changes } from '../system/timing';
 import { hasDockerFilter, hasDockerNat, restoreDockerRules } from './dockerRules';
@@ -63,7 +64,7 @@ function admitNewMembers(view: ClusterView): () => Promise<void> {
   };
 }
 
-/** Writes the rules again when the members, the database or the fenced ports change. */
+/** Writes the rules again when the members, the database, the trusted proxies or the fenced ports change. */
 function followMembers(agent: Agent): () => Promise<void> {
   const { view, peers } = agent;
   let applied: string | undefined;
@@ -71,7 +72,8 @@ function followMembers(agent: Agent): () => Promise<void> {
     const members = addressesOf(view.known.members);
     await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
     const stores = [agent.database.name, existsSync(REDIS_SETTINGS)];
-    const wanted = JSON.stringify([members, stores, await readDockerStart(), await fenceRules(members)]);
+    const rules = [await fenceRules(members), await keepOnNodeRules(members)];
+    const wanted = JSON.stringify([members, stores, await readDockerStart(), rules]);
     if (wanted !== applied) await applyFirewall(members);
     applied = wanted;
   };

@@ -7,7 +7,7 @@ import * as v from 'valibot';
 import { MB } from '../../core/model/measures';
 import { readIfPresent, replaceFile } from '../system/files';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
-import { describeProcess, LABEL, listContainers, type ListedContainer } from '../docker/containers';
+import { describeProcess, hasLog, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/apps/traffic';
 import { logTime } from '../../core/parse/appLog';
 import { LOG_TIME, readContainerLog, UnreadableLogError } from '../docker/containerLog';
@@ -45,7 +45,7 @@ export class LogCollector {
   async run(): Promise<void> {
     this.#positions ??= new Map(Object.entries(v.parse(Positions, await readIfPresent(this.positionsFile))));
     const positions = this.#positions;
-    const containers = (await listContainers([LABEL.app], { all: true })).filter(({ State }) => State !== 'created');
+    const containers = (await listContainers([LABEL.app], { all: true })).filter(hasLog);
     for (const id of [...positions.keys(), ...this.#taken].filter(
       (each) => !containers.some(({ Id }) => Id === each),
     )) {

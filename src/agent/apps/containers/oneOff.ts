@@ -68,14 +68,15 @@ export async function createFromImage(
 }
 
 /** The same with the image, the values and the shared folder of a release. */
-export async function createContainer({ config, build, folder }: RunData, options: ContainerOptions): Promise<string> {
+export async function createContainer({ app = '', config, build, folder }: RunData, options: ContainerOptions): Promise<string> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
   const image = imageName(build.tag);
   if (!(await hasImage(image))) await pullImage(image);
   return await createFromImage(image, {
     ...options,
     env: [...environment(config, build), ...(options.env ?? [])],
-    labels: { ...options.labels, ...folderLabel(folder) },
+    // The router believes this label, so the image's own must never show through.
+    labels: { ...options.labels, [LABEL.app]: app, ...folderLabel(folder) },
     hostConfig: { Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...options.hostConfig },
   }).catch(explainMissingFolder);
 }

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
 import { describeIncident } from '../../../core/model/apps/health';
-import { LABEL, listContainers, type ListedContainer } from '../../docker/containers';
+import { hasLog, LABEL, listContainers, type ListedContainer } from '../../docker/containers';
 import { readCheckOutput } from '../../health/checkSpec';
 import { readListeners } from '../../health/listeners';
 import type { Incidents } from '../../cluster/incidents';
@@ -79,7 +79,8 @@ export async function sendOwnLogs(
     const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
     const { record, routerLines = [], checkLines = [] } = traffic.find(query.app) ?? {};
     const added = all
-      .filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''))
+      .filter(hasLog)
+      .filter(({ Id }) => !seen.has(Id) && Id.startsWith(query.id ?? ''))
       .filter((container) => query.id !== undefined || (record !== undefined && belongsTo(record, container)));
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.

@@ -7,7 +7,7 @@ import { validatedText } from '../../protocol/schemas';
 const Secret = v.pipe(v.string(), v.regex(/^[\w-]{20,64}$/));
 
 export const ModesRecord = v.looseObject({
-  /** The text is also a visitor's cookie. It is generated and opens only this site, so a hash would protect nothing. */
+  /** The text is generated and opens only this site. It is stored as it is, so that the owner can look it up. */
   password: v.optional(v.looseObject({ text: Secret, open: OpenPaths })),
   areJobsOff: v.optional(v.boolean()),
   /** `key` is in the owner's link and cookie. */

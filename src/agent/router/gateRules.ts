@@ -4,6 +4,7 @@ import { CLOSED_TEXT, PASSWORD_REALM } from '../../core/model/cluster/router';
 import { RUN_FOLDER } from '../system/files';
 import { HOST_MAP, reply } from './appBackends';
 import { gateField, NONE, SIGNS, type GateField } from './gateMap';
+import { TO_HASH } from './gates';
 import { LEAVES } from './pathRules';
 import { PROCESS_MAP } from './processMap';
 import type { Route } from './routes';
@@ -64,11 +65,11 @@ function stopStrangers(routes: readonly Route[]): string {
   return `${notePath}  http-request allow if ${STRANGER} !${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
 }
 
-/** The owner may open the link again, and her browser may still send the site's password. */
+/** The owner may open the link again, and her script may send its key as the password. */
 const whileClosed = (routes: readonly Route[]): string =>
   routes.some(({ gate }) => gate?.maintenance !== undefined)
     ? `  http-request allow if gated { path ${OWNER_PATH} }
-  http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }`
+  http-request del-header Authorization if gated { http_auth_pass,secure_memcmp(txn.token) -m bool }`
     : '';
 
 /** It has no Domain, because others may run hosts below the cluster's domain, above all at sslip.io. So each address asks once. */
@@ -86,10 +87,11 @@ export const gateRules = (routes: readonly Route[]): string => `
   http-request set-var(txn.token) ${lookUp(routes, SIGNS.token)} if !inside
   acl gated var(txn.token) -m found
   acl has_cookie req.cook(),secure_memcmp(txn.token) -m bool
+  acl has_password http_auth_pass,${TO_HASH},secure_memcmp(txn.token),set-var(txn.entered) -m bool
   acl has_password http_auth_pass,secure_memcmp(txn.token),set-var(txn.entered) -m bool
 ${stopStrangers(routes)}
 ${whileClosed(routes)}
-  http-request del-header Authorization if gated { http_auth_pass,secure_memcmp(txn.token) -m bool }
+  http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }
   http-after-response add-header X-Robots-Tag noindex if gated
   http-after-response del-header cache-control -m end if gated
   http-after-response del-header surrogate-control if gated

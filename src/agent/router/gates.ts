@@ -1,5 +1,5 @@
 /** Which apps turn strangers away, because they have a password or are closed for maintenance. `gateRules.ts` has HAProxy's part. */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { hasGate } from '../../core/model/apps/modes';
 import type { AppRecord } from '../cluster/appRecord';
 import type { ModesRecord } from '../cluster/modesRecord';
@@ -12,8 +12,14 @@ export const gateOf = ({ modes }: Pick<AppRecord, 'modes'>): Gate | undefined =>
     ? { password: modes?.password, maintenance: modes?.maintenance, gateChangedAt: modes?.gateChangedAt }
     : undefined;
 
+/** Apps and their logs see the cookie, so it has only a hash of the password. That is generated, and too long to be guessed from it. */
+const hashOf = (password: string): string => createHash('sha256').update(password).digest('hex').toUpperCase();
+/** The same, as converters of HAProxy. */
+export const TO_HASH = 'sha2(256),hex';
+
 /** The value of the cookie that lets a request through. In a closed site, the password is not enough. */
-export const tokenOf = (gate: Gate | undefined): string | undefined => gate?.maintenance?.key ?? gate?.password?.text;
+export const tokenOf = (gate: Gate | undefined): string | undefined =>
+  gate?.maintenance?.key ?? (gate?.password && hashOf(gate.password.text));
 
 export const newKey = (): string => randomBytes(16).toString('hex').toUpperCase();
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Agent } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
-import type { Gate } from '../../../src/agent/router/gates';
+import { tokenOf, type Gate } from '../../../src/agent/router/gates';
 import type { Route, Routing } from '../../../src/agent/router/routes';
 import { MODE_LIMITS } from '../../../src/core/model/apps/modes';
 import { PROBE_AGENT } from '../../../src/core/model/apps/traffic';
@@ -96,6 +96,7 @@ describe('A password', { timeout: 120_000 }, () => {
       first.headers['set-cookie']?.join() ?? '',
       /^deis-pass-shop=\w+; Path=\/; Max-Age=\d+; HttpOnly; SameSite=Lax$/,
     );
+    assert.doesNotMatch(cookieIn(first), /right/i);
     const cookie = `a=1; ${cookieIn(first)}; b=2`;
     for (const authorization of ['Bearer token', basic('own').authorization]) {
       const answer = await site.visit('shop.test/api/me', { headers: { cookie, authorization } });
@@ -187,7 +188,7 @@ describe('Maintenance', { timeout: 120_000 }, () => {
     const site = await startSite(t);
     await site.serve({ maintenance, password: passwordOf('right', ['/hooks']) });
     for (const url of ['shop.test/', 'shop.test/hooks', 'shop.test/api/a', 'blog.test/api/a'])
-      for (const headers of [{}, basic('right'), { cookie: `deis-pass-shop=${password.text}` }]) {
+      for (const headers of [{}, basic('right'), { cookie: `deis-pass-shop=${tokenOf({ password })}` }]) {
         const answer = await site.visit(url, { headers });
         assert.deepEqual(
           [answer.status, answer.headers['retry-after'], answer.headers['cache-control']],

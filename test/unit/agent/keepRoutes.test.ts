@@ -77,12 +77,12 @@ describe('An agent that starts', () => {
     second.report = { containers: [WEB], gates: listGates([app]) };
     second.isStalled = false;
     await cluster.pass(5);
-    assert.ok(tokens.length > 0 && tokens.every((token) => token !== undefined && token !== modes.password.text));
+    assert.ok(tokens.length > 0 && tokens.every((token) => token !== undefined && token !== tokenOf(modes)));
 
     rejoin();
     await frozen;
     await cluster.pass(5);
-    assert.equal(tokens.at(-1), modes.password.text);
+    assert.equal(tokens.at(-1), tokenOf(modes));
   });
 
   it('has no such route after a reboot', async (test) => {

@@ -63,7 +63,7 @@ const RELEASE = {
   upgrade: [
     onNodes({ name: 'last-release', inCi: true, needs: 'history', files: 'upgrade/fromLastRelease' }),
     onNodes({ name: 'older-releases', needs: 'history',
-      files: 'upgrade/chain upgrade/fromFirstRelease upgrade/companyNetwork' }),
+      files: 'upgrade/chain upgrade/callingApps upgrade/fromFirstRelease upgrade/companyNetwork' }),
   ],
 
   nodes: [
@@ -79,7 +79,7 @@ const RELEASE = {
 
   apps: [
     onNodes({ name: 'app-cluster', needs: 'browser', folder: 'test/cluster/apps',
-      files: 'setup sideBySide siteLogin staging killedWindow releaseCommand agent election lostNode stalePorts private unrulyApp starvedNodes' }),
+      files: 'setup sideBySide siteLogin staging killedWindow releaseCommand agent election lostNode stalePorts private isolation unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
   ],
 

@@ -169,7 +169,7 @@ export async function serve(address: string, user: string): Promise<void> {
   startLimits(agent, limits);
   const folders = new FolderKeeper(agent);
   repeat('shared folders', 2 * SECOND, () => folders.run());
-  repeat('commands', 30 * SECOND, removeAbandonedCommands);
+  repeat('commands', 30 * SECOND, removeAbandonedCommands, memberHints);
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   keepRedis(agent, routeHints, () => applyFirewall(addressesOf(view.known.members)));

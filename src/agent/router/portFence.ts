@@ -57,12 +57,16 @@ export async function openFence(
   if (routers.length !== fence.routers?.length) await replaceFile(OPENED_FILE, JSON.stringify({ ...fence, routers }));
 }
 
+/** The range from which Docker takes the ports of processes, as iptables writes it. */
+export const readPublishedPorts = async (): Promise<string> =>
+  (await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')).trim().replace(/\s+/, ':');
+
 /** Rules for the packets that containers send. They drop the answer to a fenced router's connect, as if the node were still away. */
 export async function fenceRules(members: readonly string[]): Promise<string[]> {
   const fence = await readFence();
   const routers = fence === undefined ? [] : (fence.routers ?? members);
   if (routers.length === 0) return [];
-  const ports = (await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')).trim().replace(/\s+/, ':');
+  const ports = await readPublishedPorts();
   return routers.map(
     (address) =>
       `-p tcp --tcp-flags SYN SYN -m conntrack --ctdir REPLY --ctorigsrc ${address} --ctorigdstport ${ports} -j DROP`,

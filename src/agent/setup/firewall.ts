@@ -8,7 +8,7 @@ import { OWN_REGISTRY, REGISTRY_USER } from '../deploy/registry';
 import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';
-import { fenceRules } from '../router/portFence';
+import { fenceRules, readPublishedPorts } from '../router/portFence';
 import { keepOnNodeRules } from '../router/trustedNetworks';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
@@ -75,19 +75,26 @@ function appRules(members: readonly string[]): string[] {
   ];
 }
 
-/** Docker itself downloads what FROM and ADD name. Swarm's own ports stay open for it: they answer no HTTP request. */
-const downloadRules = (members: readonly string[]): string[] => [
+const REJECT = '-j REJECT --reject-with tcp-reset';
+
+/** Docker itself downloads what FROM and ADD name, so it must reach no app but by a public name. Swarm's own ports stay open for it: they answer no HTTP request. */
+const downloadRules = (members: readonly string[], publishedPorts: string): string[] => [
+  // A port that the owner's container has published stays open, because her registry may be there.
+  `-p tcp -o docker0 -m conntrack ! --ctstate DNAT ${REJECT}`,
+  ...[PORTS.swarm, PORTS.gossip].map((port) => `-p tcp -m conntrack --ctorigdstport ${port} -j RETURN`),
+  ...members.map((address) => `-p tcp -m conntrack --ctorigdst ${address} --ctorigdstport ${publishedPorts} ${REJECT}`),
   '-p tcp --dport 53 -j RETURN',
   ...[
     ...METADATA.map((network) => `-d ${network}`),
     `-d ${OWN_REGISTRY.host}`,
+    `-d ${INTERNAL_ROUTER.forNode}`,
     ...(existsSync(DATABASE_SETTINGS)
       ? members.map((address) => `-d ${address} --dport ${DATABASE_PORTS.patroni}`)
       : []),
     ...[...PRIVATE_NETWORKS, ...members].flatMap((network) =>
       [PORTS.images, PORTS.peers].map((port) => `-d ${network} --dport ${port}`),
     ),
-  ].map((target) => `-p tcp ${target} -j REJECT --reject-with tcp-reset`),
+  ].map((target) => `-p tcp ${target} ${REJECT}`),
 ];
 
 const jump = (verb: string, { table, name, entry }: Chain): string[] => [
@@ -158,7 +165,7 @@ export async function applyFirewall(members: readonly string[]): Promise<void> {
     log(`An app may pass for a trusted proxy at other nodes: ${messageOf(error)}`),
   );
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
-  await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>
+  await applyChain(DOWNLOADS, downloadRules(members, await readPublishedPorts())).catch((error: unknown) =>
     log(`Docker's downloads are not restricted: ${messageOf(error)}`),
   );
 }

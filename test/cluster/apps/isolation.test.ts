@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
+import { REGISTRY_USER } from '../../../src/agent/deploy/registry';
+import { CALLERS_FOLDER } from '../../../src/agent/docker/containers';
 import { UNITS } from '../../../src/protocol';
 import { INTERNAL_ROUTER } from '../../../src/protocol/router';
 import { containers } from '../rig/nodes';
@@ -112,6 +114,19 @@ it('Sites on one cluster', { timeout: 1_200_000 }, async (story) => {
         await eventually(async () => assert.deepEqual(await from('bakery', 'cat /www/seen'), [FORBIDDEN, 'no raw']));
       },
     },
+    downloads: {
+      title: "nor does the ADD of a Dockerfile, which is the node's own download",
+      async run() {
+        const ports = await publishedPorts();
+        const copying = folderOf({ Dockerfile: `FROM busybox\nADD http://${ports[0]}/ /www/index.html\n` });
+        await assert.rejects(deploy(cluster, 'bakery', copying), /refused|reset/);
+        const script = `for url in ${ports.join(' ')} $(ls ${CALLERS_FOLDER} | grep '[.]' | sed 's/$/:8080/'); do
+          echo "$($1 busybox wget -T 5 -qO- http://$url 2> /dev/null)"; done
+          $1 busybox wget -qO- --header 'Host: shop-api.internal' http://${INTERNAL_ROUTER.forNode} || true`;
+        assert.deepEqual([...new Set(await onAll(script))].sort(), ['bread', 'rows', 'teeth']);
+        assert.deepEqual(await onAll(script, `setpriv --groups ${REGISTRY_USER}`), []);
+      },
+    },
     visitors: {
       title: 'a public address treats an app like any visitor, also if the private networks are trusted',
       async run(t) {
@@ -155,10 +170,10 @@ it('Sites on one cluster', { timeout: 1_200_000 }, async (story) => {
             assert.equal(isolationGaps, undefined);
           }
         }, 30_000);
-        await operator.ask(id, 'apps', 'setCallers', { app: 'bakery', callers: ['dentist'] }, context);
+        await operator.ask(id, 'appSettings', 'setCallers', { app: 'bakery', callers: ['dentist'] }, context);
         assert.deepEqual(await from('dentist', call('bakery.internal')), ['bread']);
         assert.deepEqual(await from('bakery', call('dentist.internal')), [FORBIDDEN]);
-        await operator.ask(id, 'apps', 'setCallers', { app: 'bakery', callers: [] }, context);
+        await operator.ask(id, 'appSettings', 'setCallers', { app: 'bakery', callers: [] }, context);
         assert.deepEqual(await from('dentist', call('bakery.internal')), [FORBIDDEN]);
       },
     },

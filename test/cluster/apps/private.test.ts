@@ -13,6 +13,8 @@ it('An app that is private from its first release', { timeout: 600_000 }, async 
   const { id, operator, apps, onAll } = cluster;
   const inCallers = (command: string) =>
     onAll(`for id in $(docker ps -q --filter label=deis.app=caller); do docker exec $id ${command}; echo; done`);
+  const allow = (app: string, ...callers: string[]) =>
+    operator.ask(id, 'appSettings', 'setCallers', { app, callers, adds: true }, context);
 
   const { address } = await deploy(cluster, 'caller', siteOf('caller'));
   const fromOutside = (host: string) => visit(address, host);
@@ -21,6 +23,7 @@ it('An app that is private from its first release', { timeout: 600_000 }, async 
   await apps.create(id, 'inner', context);
   await apps.addDomain(id, 'inner', 'inner.example.com', context);
   await apps.setSettings(id, 'inner', { isPrivate: true, primaryDomain: 'inner.example.com' }, context);
+  await Promise.all([allow('inner', 'caller'), allow('caller', 'inner')]);
   const deployed = await deploy(cluster, 'inner', withOneProcess(siteOf('secret')));
   assert.deepEqual([deployed.address, deployed.isAnswering], ['http://inner.internal', true]);
 
@@ -42,6 +45,7 @@ it('An app that is private from its first release', { timeout: 600_000 }, async 
     });
     await apps.create(id, 'echo', context);
     await apps.setSettings(id, 'echo', { isPrivate: true }, context);
+    await allow('echo', 'caller');
     await deploy(cluster, 'echo', withOneProcess(echo));
     const headers = ['For: 198.51.100.7', 'Proto: https', 'Host: shop.example.com'].map(
       (each) => `--header 'X-Forwarded-${each}'`,
@@ -55,6 +59,8 @@ it('An app that is private from its first release', { timeout: 600_000 }, async 
       Dockerfile: `FROM busybox\nEXPOSE 80
 CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec httpd -f -h /page\n`,
     });
+    await apps.create(id, 'eager', context);
+    await allow('inner', 'eager');
     assert.equal(await visit((await deploy(cluster, 'eager', eager)).address), '200 secret');
     const asked = await onAll(`kill -STOP $(systemctl show --value -p MainPID deis-agent)
       for id in $(docker ps -q --filter label=deis.app=eager); do docker exec $id wget -T 10 -qO- http://inner.internal; echo; done
@@ -77,6 +83,8 @@ CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec
       'nginx.conf': `user nginx; events {} http { server { listen 80; auth_basic staging; auth_basic_user_file users;
         location / { proxy_pass http://inner.internal; } } }`,
     });
+    await apps.create(id, 'gate', context);
+    await allow('inner', 'gate');
     const { address: gate } = await deploy(cluster, 'gate', withOneProcess(proxy));
     assert.match(await visit(gate), /^401 /);
     assert.equal(await visit(gate.replace('//', '//guest:sesame@')), '200 secret');

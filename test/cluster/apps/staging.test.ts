@@ -124,7 +124,7 @@ it('A site has a staging copy, and closes for a night', { timeout: 1_200_000 }, 
         );
         assert.deepEqual(await workersOf('staging-api', '--all'), []);
         assert.match(await deis('info -a staging-api'), /Password: on\nJobs and workers: off[^]*paused/);
-        const inside = await deis('run -a shop wget -qO- http://staging-api.internal/me');
+        const inside = await deis('run -a staging wget -qO- http://staging-api.internal/me');
         assert.match(inside, /one anonymous/);
 
         const listed = await apps.list(id, context.signal);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Container } from '../../../src/providers/local/containers';
 import { eventually } from '../rig/eventually';
 import { docker, nodesOf } from '../rig/nodes';
-import type { OpenCluster } from '../rig/window';
+import { context, type OpenCluster } from '../rig/window';
 import { PAGES, SITE } from './apps';
 import type { Observer } from './observer';
 
@@ -10,7 +10,10 @@ import type { Observer } from './observer';
 const ASK = `for id in $(docker ps -q --filter label=deis.type=web --filter health=healthy); do
   docker exec $id /.deis/busybox wget -T 10 -qO- http://${SITE}.internal || echo failed; echo; done`;
 
-export function observeInternalNames({ id }: OpenCluster): Observer {
+export async function observeInternalNames({ operator, id }: OpenCluster): Promise<Observer> {
+  const callers = (await operator.apps.list(id, context.signal)).flatMap((app) => (app.id === SITE ? [] : app.id));
+  await operator.ask(id, 'appSettings', 'setCallers', { app: SITE, callers }, context);
+
   const check = (nodes: readonly Container[]): Promise<void> =>
     eventually(async () => {
       const output = await Promise.all(nodes.map(({ container }) => docker(['exec', container, 'sh', '-c', ASK])));

@@ -1,21 +1,30 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { Agent, type RequestOptions } from 'node:http';
+import { Agent } from 'node:http';
+import { connect } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import { CALLERS_FOLDER } from '../../../src/agent/docker/containers';
 import { ALL_ENTERED } from '../../../src/agent/router/callers';
+import { LATE_SOCKETS } from '../../../src/agent/router/keepAlive';
 import type { Routing } from '../../../src/agent/router/routes';
 import { INTERNAL_ROUTER } from '../../../src/protocol/router';
-import { run } from '../../base/program';
 import { INTERNET } from '../rig/stage';
 import { repeatedly, routeOf, startProcesses, startRouter } from './lab';
 
 /** The test is the container. Each app answers with the visitor's address. */
 async function startApps(t: TestContext) {
   const lab = await startRouter(t);
-  await lab.run('ip', 'address', 'add', INTERNAL_ROUTER.forApps, 'dev', 'lo');
-  await run('ip', 'route', 'replace', INTERNAL_ROUTER.forApps, 'via', lab.address);
-  t.after(() => run('ip', 'route', 'delete', INTERNAL_ROUTER.forApps));
+  /** The lab has no firewall that redirects a call. So it uses the router's socket for late requests, which is told both addresses. */
+  function connections(keepAlive = false): Agent {
+    const agent = new Agent({ keepAlive });
+    agent.createConnection = () => {
+      const socket = connect(lab.root + LATE_SOCKETS.http);
+      socket.write(`PROXY TCP4 ${INTERNET} ${INTERNAL_ROUTER.forApps} 40000 80\r\n`);
+      return socket;
+    };
+    t.after(() => agent.destroy());
+    return agent;
+  }
   const processes = await startProcesses(t, 1, ({ headers }, reply) => reply.end(headers['x-forwarded-for']));
   const routes = [routeOf('api', processes, { internalName: 'short' }), routeOf('shop', processes)];
   mkdirSync(lab.root + CALLERS_FOLDER);
@@ -27,8 +36,8 @@ async function startApps(t: TestContext) {
     become: (alias: string) => writeFileSync(entry, `${alias}\n`),
     allow: (callers: string[], more: Partial<Routing> = {}) =>
       lab.serve(routes, { calls: [{ target: 'api', site: 'a', callers }], ...more }),
-    call: (url = 'api.internal', options: RequestOptions = {}) =>
-      lab.visit(url, { host: INTERNAL_ROUTER.forApps, ...options }),
+    call: (url = 'api.internal', agent = connections()) => lab.visit(url, { agent }),
+    connections,
   };
 }
 
@@ -82,21 +91,21 @@ describe('A call to an internal name', { timeout: 120_000 }, () => {
     const apps = await startApps(t);
     await apps.allow(['shop']);
     apps.become('app shop');
-    const agent = new Agent({ keepAlive: true });
-    t.after(() => agent.destroy());
+    const agent = apps.connections(true);
+    const once = apps.connections();
     let isDone = false;
     const calls = repeatedly(4, async (index) => {
-      while (!isDone) assert.equal((await apps.call(undefined, index % 2 === 0 ? { agent } : {})).status, 200);
+      while (!isDone) assert.equal((await apps.call(undefined, index % 2 === 0 ? agent : once)).status, 200);
     });
     for (const last of [1, 2, 3, 4, 5]) await apps.allow(['shop'], { trustedProxies: [`10.0.0.${last}`] });
     isDone = true;
     await calls;
 
     await apps.allow(['shop']);
-    await repeatedly(2, () => apps.call(undefined, { agent }));
+    await repeatedly(2, () => apps.call(undefined, agent));
     const worker = apps.worker();
     await apps.allow([]);
-    assert.equal((await apps.call(undefined, { agent })).status, 403);
+    assert.equal((await apps.call(undefined, agent)).status, 403);
     assert.equal(apps.worker(), worker);
   });
 

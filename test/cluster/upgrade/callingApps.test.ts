@@ -84,7 +84,7 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
       async run() {
         const gaps = async () => (await readReports(cluster)).map(({ isolationGaps }) => isolationGaps);
         assert.deepEqual(await gaps(), Array(3).fill({ oldProcesses: ['api', 'site'] }));
-        await Promise.all(['api', 'site'].map((app) => operator.apps.restart(id, app, context)));
+        await Promise.all(['api', 'site'].map((app) => operator.apps.setConfig(id, app, { AGAIN: '1' }, context)));
         await eventually(async () => assert.deepEqual(await gaps(), [undefined, undefined, undefined]));
         assert.deepEqual(await from('site', call('api.internal')), ['rows']);
       },

@@ -170,6 +170,20 @@ describe('The clean-up of containers', () => {
     );
   });
 
+  it('removes the command of a destroyed app', async (test) => {
+    const cluster = new FakeCluster(test);
+    const [{ docker, files }] = cluster.nodes;
+    await cluster.release('shop');
+    files.set('/proc/1', '');
+    for (const app of ['shop', 'destroyed', ''])
+      docker.addContainer({ Name: `of ${app}`, Labels: { [LABEL.owner]: '1', [LABEL.app]: app } });
+    await cluster.run(removeAbandonedCommands);
+    assert.deepEqual(
+      docker.containers.flatMap(({ Name }) => (Name.startsWith('of ') ? Name : [])),
+      ['of shop', 'of '],
+    );
+  });
+
   it('keeps the logs of the last three runs of a job, and a run that is being prepared', async (test) => {
     const cluster = new FakeCluster(test);
     const [{ docker }] = cluster.nodes;

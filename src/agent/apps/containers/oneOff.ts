@@ -12,7 +12,7 @@ import { withSpareLogins } from '../values/spareLogin';
 import { patiently, readDocker } from '../../docker/api';
 import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers, removeContainer } from '../../docker/containers';
 import { hasImage, pullImage } from '../../docker/images';
-import { AgentError } from '../../errors';
+import { AgentError, hasCode } from '../../errors';
 import { imageName } from '../../deploy/registry';
 import type { Stream } from '../../stream';
 import { LIMITS } from '../../../protocol/rules';
@@ -278,10 +278,19 @@ export async function runInTerminal(app: string, command: string, prepared?: str
   });
 }
 
-/** Removes containers whose owner was killed. After a reboot another process may have the owner's id, but no such container survives a reboot. */
+/** Its commands would have the rights of the next app with that name. Without quorum this can't be told. */
+const isDestroyed = (app = ''): Promise<boolean> | boolean =>
+  app !== '' &&
+  readApp(app).then(
+    () => false,
+    (error: unknown) => hasCode(error, 'notFound'),
+  );
+
+/** Removes containers whose owner was killed, or whose app was destroyed. After a reboot another process may have the owner's id, but no such container survives a reboot. */
 export async function removeAbandonedCommands(): Promise<void> {
   for (const { Id, Labels, State, Created } of await listContainers([LABEL.owner], { all: true })) {
     const isOver = State !== 'running' && Date.now() - Created * SECOND > 10 * MINUTE;
-    if (isOver || !existsSync(`/proc/${Labels[LABEL.owner] ?? ''}`)) await removeContainer(Id);
+    const isAbandoned = isOver || !existsSync(`/proc/${Labels[LABEL.owner] ?? ''}`);
+    if (isAbandoned || (await isDestroyed(Labels[LABEL.app]))) await removeContainer(Id);
   }
 }

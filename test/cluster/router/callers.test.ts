@@ -54,7 +54,7 @@ describe('A call to an internal name', { timeout: 120_000 }, () => {
       ['', /does not know/],
     ] as const) {
       apps.become(alias);
-      for (const url of ['api.internal', 'short.internal/health-check', 'api.localhost/deis-hold/a/b']) {
+      for (const url of ['api.internal', 'short/health-check', 'api.localhost/deis-hold/a/b']) {
         const { status, text } = await apps.call(url);
         assert.equal(status, 403, `${alias} ${url}`);
         assert.match(text, cause);

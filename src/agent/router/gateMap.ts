@@ -5,7 +5,10 @@ import type { Route, Routing } from './routes';
 /** The value of a field that does not apply. No app or password is spelled so. */
 export const NONE = '-';
 
-/** A gate has two entries, whose keys are the owner and the target with one of these between them. Most requests need only the token. */
+/**
+ * A gate has two entries whose keys are the owner and the target with one of these between them. Most requests need only the token.
+ * A third leads from the password to the token. That is cheaper than its hash, but its time varies, so it never admits a request.
+ */
 export const SIGNS = { token: '!', details: '?' } as const;
 
 const FIELDS = ['password', 'cookie', 'openOf', 'closedBy'] as const;
@@ -36,6 +39,7 @@ function describeGate({ routes }: Routing, owner: Route, target: Route): [string
   return [
     [owner.app + SIGNS.details + target.app, FIELDS.map((each) => fields[each] ?? NONE).join('/')],
     [owner.app + SIGNS.token + target.app, token],
+    [gate?.maintenance?.key ?? password ?? token, token],
   ];
 }
 

@@ -60,16 +60,17 @@ const STRANGER = 'gated !has_cookie !has_password';
 /** `txn.path` is the path as the visitor has sent it. If `pathRules` exist, they have noted it. `OPTIONS *` has none. */
 function stopStrangers(routes: readonly Route[]): string {
   if (listOpenPaths(routes).length === 0) return `  http-request allow if ${STRANGER}`;
-  const notePath = hasPaths(routes) ? '' : '  http-request set-var(txn.path) path if gated\n';
+  // This condition is always met. Unlike a rule, it costs only the requests of strangers.
+  const notePath = hasPaths(routes) ? '' : '!{ path,set-var(txn.path),length lt 0 } ';
   const isBelowOpenPath = `{ ${detail(routes, 'openOf')},concat(,txn.path,/),map_beg(${OPEN_MAP}),set-var(txn.open) -m found }`;
-  return `${notePath}  http-request allow if ${STRANGER} !${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
+  return `  http-request allow if ${STRANGER} ${notePath}!${isBelowOpenPath} || { var(txn.open) -m found } { var(txn.path) -i -m reg '${LEAVES}' }`;
 }
 
-/** The owner may open the link again, and her script may send its key as the password. */
+/** The owner may open the link again, and her browser may still send the site's password. */
 const whileClosed = (routes: readonly Route[]): string =>
   routes.some(({ gate }) => gate?.maintenance !== undefined)
     ? `  http-request allow if gated { path ${OWNER_PATH} }
-  http-request del-header Authorization if gated { http_auth_pass,secure_memcmp(txn.token) -m bool }`
+  http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }`
     : '';
 
 /** It has no Domain, because others may run hosts below the cluster's domain, above all at sslip.io. So each address asks once. */
@@ -91,7 +92,7 @@ export const gateRules = (routes: readonly Route[]): string => `
   acl has_password http_auth_pass,secure_memcmp(txn.token),set-var(txn.entered) -m bool
 ${stopStrangers(routes)}
 ${whileClosed(routes)}
-  http-request del-header Authorization if gated { http_auth_pass,set-var(txn.given) -m found } { ${detail(routes, 'password')},secure_memcmp(txn.given) -m bool }
+  http-request del-header Authorization if gated { http_auth_pass,map(${PROCESS_MAP}),secure_memcmp(txn.token) -m bool }
   http-after-response add-header X-Robots-Tag noindex if gated
   http-after-response del-header cache-control -m end if gated
   http-after-response del-header surrogate-control if gated

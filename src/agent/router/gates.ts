@@ -13,9 +13,9 @@ export const gateOf = ({ modes }: Pick<AppRecord, 'modes'>): Gate | undefined =>
     : undefined;
 
 /** Apps and their logs see the cookie, so it has only a hash of the password. That is generated, and too long to be guessed from it. */
-const hashOf = (password: string): string => createHash('sha256').update(password).digest('hex').toUpperCase();
+const hashOf = (password: string): string => createHash('sha256').update(password).digest('hex').slice(0, 32).toUpperCase();
 /** The same, as converters of HAProxy. */
-export const TO_HASH = 'sha2(256),hex';
+export const TO_HASH = 'sha2(256),bytes(0,16),hex';
 
 /** The value of the cookie that lets a request through. In a closed site, the password is not enough. */
 export const tokenOf = (gate: Gate | undefined): string | undefined =>

@@ -44,7 +44,7 @@ function describe({ ImageID, Labels: labels, Mounts }: Running, all: readonly Ru
 }
 
 async function enterRunning(): Promise<void> {
-  const running = await readDocker(v.array(Running), '/containers/json', { filters: { network: ['bridge'] } });
+  const running = await readDocker(v.array(Running), '/containers/json');
   const errors: unknown[] = [];
   for (const container of running) {
     const enter = async (): Promise<void> => {

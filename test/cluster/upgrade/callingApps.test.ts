@@ -13,7 +13,7 @@ import { buildRelease, needsRelease, VERSION_0_10 } from './builds';
 
 const USER = 'calling-apps';
 
-/** It calls the API ten times a second, on a new connection and on a kept one, and notes each outcome. */
+/** It calls the API again and again, on a new connection and on a kept one, and notes each outcome. */
 const CALLER = {
   Dockerfile: 'FROM node:20\nCOPY server.js /\nEXPOSE 8080\nCMD ["node", "/server.js"]\n',
   'server.js': `const http = require('http');

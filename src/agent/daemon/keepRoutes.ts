@@ -50,7 +50,12 @@ export async function keepRoutes(
     const reports = peers.living.flatMap((address) => peers.lastReport(address) ?? []);
     const routing = planRoutes({ ...state, apps: withMissedGates(state.apps, reports) }, nodes);
     await router.serve({
- ...routing, hasFront, calls: planCalls(state.apps), bridge: await findTrustedBridge(routing.trustedProxies), tls: certificates.plan(routing.routes.flatMap(allNames)) });
+      ...routing,
+      hasFront,
+      calls: planCalls(state.apps),
+      bridge: await findTrustedBridge(routing.trustedProxies),
+      tls: certificates.plan(routing.routes.flatMap(allNames)),
+    });
     if (dockerStarts.join() === router.dockerStarts.join()) return;
     router.dockerStarts = dockerStarts;
     news.announce();

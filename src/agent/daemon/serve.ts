@@ -113,7 +113,12 @@ export async function serve(address: string, user: string): Promise<void> {
 
   if (await needsNameRelay())
     await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
-  repeat('callers', SECOND, enterContainers((gaps) => (agent.isolationGaps = gaps)), containers.hints);
+  repeat(
+    'callers',
+    SECOND,
+    enterContainers((gaps) => (agent.isolationGaps = gaps)),
+    containers.hints,
+  );
   // Before other nodes can ask: an empty report would take this node's processes out of their routers.
   await containers.refresh().catch(reportIfUnexpected);
   await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');

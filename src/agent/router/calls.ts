@@ -27,4 +27,6 @@ export function planCalls(apps: readonly SiteApp[]): AllowedCalls[] {
 
 /** They are entries of `PROCESS_MAP`, so a change needs no reload. */
 export const callEntries = (calls: readonly AllowedCalls[] = []): [string, string][] =>
-  calls.flatMap(({ target, callers }) => callers.map((caller): [string, string] => [caller + CALL_SIGN + target, 'ok']));
+  calls.flatMap(({ target, callers }) =>
+    callers.map((caller): [string, string] => [caller + CALL_SIGN + target, 'ok']),
+  );

@@ -13,7 +13,8 @@ export const gateOf = ({ modes }: Pick<AppRecord, 'modes'>): Gate | undefined =>
     : undefined;
 
 /** Apps and their logs see the cookie, so it has only a hash of the password. That is generated, and too long to be guessed from it. */
-const hashOf = (password: string): string => createHash('sha256').update(password).digest('hex').slice(0, 32).toUpperCase();
+const hashOf = (password: string): string =>
+  createHash('sha256').update(password).digest('hex').slice(0, 32).toUpperCase();
 /** The same, as converters of HAProxy. */
 export const TO_HASH = 'sha2(256),bytes(0,16),hex';
 

@@ -136,7 +136,10 @@ it('Sites on one cluster', { timeout: 1_200_000 }, async (story) => {
         assert.deepEqual(await from('dentist', visitAll('/', 'shop-api.internal')), ['404']);
         const assertIsNotBelieved = async () => {
           const seen = await from('dentist', visitAll('/cgi-bin/visitor', 'shop.localhost'));
-          assert.ok(seen.length > 0 && seen.every((each) => /^[\d.]{7,}$/.test(each) && each !== INVENTED), seen.join());
+          assert.ok(
+            seen.length > 0 && seen.every((each) => /^[\d.]{7,}$/.test(each) && each !== INVENTED),
+            seen.join(),
+          );
         };
         await assertIsNotBelieved();
         t.after(() => apps.setTrustedProxies(id, [], context));
@@ -154,7 +157,9 @@ it('Sites on one cluster', { timeout: 1_200_000 }, async (story) => {
         assert.deepEqual(ofNodes, ['rows', 'rows', 'rows']);
         const image = "$(docker ps --filter label=deis.app=dentist --format '{{.Image}}' | head -1)";
         t.after(() => onAll('docker rm -f mine'));
-        await onAll(`docker run -d --name mine --label deis.app= ${image} sh -c 'printf mine > /www/index.html; exec httpd -f -p 8080 -h /www'`);
+        await onAll(
+          `docker run -d --name mine --label deis.app= ${image} sh -c 'printf mine > /www/index.html; exec httpd -f -p 8080 -h /www'`,
+        );
         const script = [toApi(INTERNAL_ROUTER.forApps), FIND_NEIGHBOURS, RAW_SOCKETS].join(';');
         const seen = await onAll(`docker run --rm --label deis.app= ${image} sh -c "$1"`, script);
         assert.deepEqual([...new Set(seen)].sort(), ['bread', 'mine', 'raw', 'rows', 'teeth']);

@@ -48,7 +48,8 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
   const cluster = openCluster(operator, id);
   const nodes = await nodesOf(id);
   const onAll = (script: string) => Promise.all(nodes.map(({ name }) => cluster.onNode(name, 'sh', '-c', script)));
-  const from = (app: string, script: string) => inProcesses(cluster, app, `alias wget='/.deis/busybox wget'\n${script}`);
+  const from = (app: string, script: string) =>
+    inProcesses(cluster, app, `alias wget='/.deis/busybox wget'\n${script}`);
   const image = "$(docker ps --filter label=deis.app=api --format '{{.Image}}' | head -1)";
   await onAll(`docker run -d --name mine ${image}`);
   const before = await onAll('docker ps -q');
@@ -75,7 +76,10 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
       title: 'isolates a new app from the running processes, and them from it',
       async run() {
         await deploy(cluster, 'client', siteOf('client'));
-        assert.deepEqual(await from('client', `${call('api.internal')}; ${FIND_NEIGHBOURS}; ${RAW_SOCKETS}`), ['403', 'no raw']);
+        assert.deepEqual(await from('client', `${call('api.internal')}; ${FIND_NEIGHBOURS}; ${RAW_SOCKETS}`), [
+          '403',
+          'no raw',
+        ]);
         assert.deepEqual(await from('site', call('client.internal')), ['403']);
       },
     },

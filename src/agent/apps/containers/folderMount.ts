@@ -15,11 +15,17 @@ export const mountedFolder = ({ folder, pause }: Pick<AppRecord, 'folder' | 'pau
   folder?.bucket === undefined || pause === undefined ? folder : { ...folder, isReadOnly: true };
 
 /** A release, with what its app adds when it runs. */
-export type RunData = ReleaseData & { 
+export type RunData = ReleaseData & {
   /** Absent: the container only looks at the image, and may call no app. */
-  readonly app?: string; readonly folder?: MountedFolder | undefined };
+  readonly app?: string;
+  readonly folder?: MountedFolder | undefined;
+};
 
-export const withFolder = (app: AppRecord, data: ReleaseData): RunData => ({ ...data, app: app.name, folder: mountedFolder(app) });
+export const withFolder = (app: AppRecord, data: ReleaseData): RunData => ({
+  ...data,
+  app: app.name,
+  folder: mountedFolder(app),
+});
 
 /** This path exists only while the files are behind it, and Docker starts no container whose source is missing. */
 export const sourceOf = ({ id, app, bucket }: FolderRecord): string =>

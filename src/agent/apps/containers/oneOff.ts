@@ -68,7 +68,10 @@ export async function createFromImage(
 }
 
 /** The same with the image, the values and the shared folder of a release. */
-export async function createContainer({ app = '', config, build, folder }: RunData, options: ContainerOptions): Promise<string> {
+export async function createContainer(
+  { app = '', config, build, folder }: RunData,
+  options: ContainerOptions,
+): Promise<string> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
   const image = imageName(build.tag);
   if (!(await hasImage(image))) await pullImage(image);

@@ -1,6 +1,7 @@
 /** The warnings about calls between sites. They are not stored, so each ends with its cause. */
 import { OPEN_SITE, REFUSED_CALL, type AppWarning } from '../../core/model/apps/checks';
 import { acceptsOlderApps, mayCall } from '../../core/model/apps/sites';
+import { originalOf } from '../../core/model/apps/stagingCopies';
 import { internalAddress } from '../../core/model/cluster/names';
 import { joinNames } from '../../core/model/format';
 import { appsOfSite } from '../apps/releases/keptPlans';
@@ -18,12 +19,17 @@ const hasPassword = ({ modes }: AppRecord): boolean => modes?.password !== undef
 function describeOffer(state: State, caller: AppRecord, target: AppRecord): string {
   const { isPrivate, paths } = settingsOf(target);
   const behind = [...new Set(paths.map(({ app }) => app))];
+  const original = originalOf(state.apps, caller);
   const isLimited = keysOf(state.git).some(({ apps }) => apps?.includes(caller.name) && !apps.includes(target.name));
   return [
     `If you allow it, all code that runs as ${caller.name} can request every path of ${target.name}, and read or change what that offers.`,
     isPrivate && `${target.name} is private, so it may ask for no login.`,
     hasPassword(target) && `The password of ${target.name} does not stop such calls.`,
     behind.length > 0 && `Its paths also lead to ${joinNames(behind)}.`,
+    original !== undefined &&
+      `${caller.name} belongs to a staging copy of ${original}, so untested code would get this access.`,
+    // Earlier versions did not record a copy's original.
+    original === undefined && hasPassword(caller) && `${caller.name} has a password, so it may be a staging copy.`,
     isLimited &&
       `${caller.name} has a limited git key that does not reach ${target.name}. The holder of that key would get this access too.`,
   ]

@@ -427,6 +427,17 @@ describe('A refused call', () => {
     assert.equal((await warningsOf('blog'))[0]?.isDismissed, true);
   });
 
+  it('of a staging copy says so', async (t) => {
+    const { cluster, refuse, set, warningsOf } = await twoSites(t);
+    const offer = async () => (await warningsOf('blog'))[0]?.offer ?? '';
+    await refuse('blog', 'shop-api');
+    await set('blog', { password: true });
+    assert.match(await offer(), /blog has a password, so it may be a staging copy/);
+    const copyOf = { app: 'shop', id: cluster.record('shop').id };
+    await cluster.onAgent(() => updateApp('blog', (app) => ({ ...app, copyOf })));
+    assert.match(await offer(), /blog belongs to a staging copy of shop/);
+  });
+
   it('of an app with a limited key says so, and tells that key of no other app', async (t) => {
     const { cluster, refuse, warningsOf } = await twoSites(t);
     const { stdoutOf } = await openTerminal(cluster);

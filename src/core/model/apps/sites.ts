@@ -1,5 +1,4 @@
 /** Which site an app belongs to, and which apps may call it at its internal names. */
-import { plannedApp, type KeptPlan } from '../deploys/keptPlan';
 
 /** The first version of the agent that isolates sites. */
 export const ISOLATING_AGENT = 11;
@@ -16,7 +15,7 @@ export interface AppCallers {
 }
 
 /** With the id, the right stays with the app through a restore, and never passes to a later app of the same name. */
-export interface AllowedCaller {
+interface AllowedCaller {
   readonly app: string;
   readonly id?: string | undefined;
 }
@@ -30,7 +29,7 @@ export interface SiteApp {
   readonly site?: string | undefined;
   /** The owner's list. Absent: she has given none. */
   readonly callers?: readonly AllowedCaller[] | undefined;
-  readonly plan?: Pick<KeptPlan, 'apps'> | undefined;
+  readonly plan?: { readonly apps: object } | undefined;
   readonly settings?: { readonly paths?: readonly { readonly app: string }[] } | undefined;
 }
 
@@ -40,7 +39,7 @@ export const olderSiteId = (first: string): string => `older.${first}`;
 /** An older app that a folder has taken over still has its own plan. `deployedWith` is the site that its release names, and decides that case. */
 export function siteOf(apps: readonly SiteApp[], app: SiteApp, deployedWith?: string): string {
   if (app.site !== undefined) return app.site;
-  const owners = apps.filter(({ plan }) => plannedApp(plan, app.name) !== undefined);
+  const owners = apps.filter(({ plan }) => Object.hasOwn(plan?.apps ?? {}, app.name));
   const first = owners.find(({ name }) => name === deployedWith) ?? (app.plan ? app : (owners[0] ?? app));
   return first.site ?? olderSiteId(first.name);
 }

@@ -33,6 +33,8 @@ interface Options {
   /** Its first and last day, counted from now. */
   readonly days?: readonly [number, number];
   readonly rsaBits?: number;
+  /** The first byte of its key usage, in which 0x80 allows signatures. */
+  readonly usage?: number;
   /** Without it, the certificate gets a new key. */
   readonly privateKey?: KeyObject;
 }
@@ -44,11 +46,12 @@ const newKey = (rsaBits: number | undefined): KeyObject =>
   ).privateKey;
 
 export function makeCertificate(name: string, options: Options = {}): Made {
-  const { by, domains, days = [-1, 90], rsaBits, privateKey = newKey(rsaBits) } = options;
+  const { by, domains, days = [-1, 90], rsaBits, usage, privateKey = newKey(rsaBits) } = options;
   const purpose =
     domains === undefined
       ? extension('551d13', der(1, Buffer.from([255])))
       : extension('551d11', ...domains.map((domain) => der(0x82, domain)));
+  const usages = usage === undefined ? [] : [sequence(oid('551d0f'), der(4, der(3, Buffer.from([0, usage]))))];
   const signed = sequence(
     der(0xa0, der(2, Buffer.from([2]))),
     der(2, Buffer.from([1]), randomBytes(8)),
@@ -57,7 +60,7 @@ export function makeCertificate(name: string, options: Options = {}): Made {
     sequence(...days.map((day) => timeOf(Date.now() + day * DAY))),
     nameOf(name),
     createPublicKey(privateKey).export({ type: 'spki', format: 'der' }),
-    der(0xa3, sequence(purpose)),
+    der(0xa3, sequence(purpose, ...usages)),
   );
   const signature = der(3, Buffer.from([0]), sign('sha256', signed, by?.privateKey ?? privateKey));
   const certificate = new X509Certificate(sequence(signed, ECDSA_WITH_SHA256, signature)).toString();

@@ -12,6 +12,8 @@ const SERVER_CURVES = ['06082a8648ce3d03010703420004', '06052b8104002203620004']
 const ISSUER_CURVES = [...SERVER_CURVES, '06052b810400230381860004'];
 /** The identifiers of signatures with MD5 or SHA-1. */
 const WEAK_SIGNATURES = ['06092a864886f70d010104', '06092a864886f70d010105', '06072a8648ce3d0401'];
+/** The extension Key Usage, critical or not, whose first bit is not set. That bit allows signatures. Node does not show it. */
+const WITHOUT_SIGNING = /^(?:..)*?0603551d0f(?:0101ff)?040[45]030[23]0[0-7][0-7]/;
 /** It bounds the search among authorities that have signed each other. */
 const MAX_CHAIN = 7;
 
@@ -62,6 +64,8 @@ function leafProblem(leaf: X509Certificate, now: number): string | undefined {
   // Node leaves it undefined if the certificate may be used for anything.
   if ((leaf.keyUsage as string[] | undefined)?.includes(SERVER_AUTHENTICATION) === false)
     return 'The certificate is not for servers. Get one for a TLS server.';
+  if (WITHOUT_SIGNING.test(leaf.raw.toString('hex')))
+    return "The certificate's key usage lacks Digital Signature, so Chrome would reject it. Get one that allows signatures.";
   if (isWeaklySigned(leaf)) return 'Browsers reject a signature with SHA-1 or MD5. Get a certificate with SHA-256.';
   if (namesOf(leaf).length === 0)
     return 'The certificate has no domain among its subject alternative names, and browsers ignore the common name. Get one that lists the domains as alternative names.';

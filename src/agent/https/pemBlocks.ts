@@ -6,12 +6,14 @@ import { reportIfUnexpected } from '../system/unexpected';
 const HOW_TO_BUNDLE =
   'Put the certificate, its chain and its key into one file: cat fullchain.pem key.pem > bundle.pem';
 
+const FROM_PKCS7 =
+  'A file is in the format PKCS #7. Convert it first: openssl pkcs7 -print_certs -in FILE -out chain.pem';
+/** The identifier near the start of PKCS #7, which Windows labels as a certificate. */
+const SIGNED_DATA = '06092a864886f70d010702';
+
 /** Node reads none of these from a text, and the bytes of a binary file are already lost. */
 const OTHER_FORMS: readonly (readonly [RegExp, string])[] = [
-  [
-    /-----BEGIN (?:PKCS ?#?7|CMS)/,
-    'A file is in the format PKCS #7. Convert it first: openssl pkcs7 -print_certs -in FILE -out chain.pem',
-  ],
+  [/-----BEGIN (?:PKCS ?#?7|CMS)/, FROM_PKCS7],
   [
     // eslint-disable-next-line no-control-regex -- these are the tags of integers and identifiers in DER
     /[\x02\x06]/,
@@ -24,6 +26,10 @@ const OTHER_FORMS: readonly (readonly [RegExp, string])[] = [
     ].join(' '),
   ],
   [/\0/, 'A file is UTF-16, which can be read only by itself. Save each file as UTF-8.'],
+  [
+    /^[\w+/=\s]{200,}$/,
+    'The text is base64, as in a secret of Kubernetes or Azure. Decode each file first: base64 -d < FILE > DECODED',
+  ],
 ];
 
 export const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
@@ -32,11 +38,14 @@ export const refusal = (message: string): AgentError => new AgentError('invalidI
 export const adviseConversion = (text: string): string | undefined =>
   OTHER_FORMS.find(([form]) => form.test(text))?.[1];
 
-/** A block may be indented or on one line, or have the `\n` of a JSON string. */
+/** A block may be indented or on one line, or have the escapes of a JSON string, or the no-break spaces of a web page. */
 function readBlocks<T>(text: string, label: string, what: string, parse: (pem: string) => T): T[] {
-  const blocks = text.matchAll(new RegExp(`-----BEGIN (${label})-----([^-]*)(-----END \\1-----)?`, 'g'));
+  const blocks = text
+    .replaceAll('\u00a0', ' ')
+    .matchAll(new RegExp(`-----BEGIN (${label})-----([^-]*)(-----END \\1-----)?`, 'g'));
   return [...blocks].map(([, name = '', body = '', end = '']) => {
-    const lines = body.replaceAll(/\s|\\[rn]/g, '').replaceAll(/.{1,64}/g, '$&\n');
+    const lines = body.replaceAll(/\s|\\[rn]|\\(?=\/)/g, '').replaceAll(/.{1,64}/g, '$&\n');
+    if (Buffer.from(lines, 'base64').subarray(0, 20).includes(SIGNED_DATA, 0, 'hex')) throw refusal(FROM_PKCS7);
     try {
       return parse(`-----BEGIN ${name}-----\n${lines}${end}\n`);
     } catch (error) {

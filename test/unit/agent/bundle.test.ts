@@ -17,6 +17,12 @@ describe("The owner's certificate", () => {
     assert.deepEqual([pem, names, isTrusted], [whole(leaf), ['*.shop.test', 'shop.test'], true]);
   });
 
+  it('is read from JSON and from a web page, and may name its key usage', () => {
+    const text = whole(issue(['shop.test'], { usage: 0xa0, rsaBits: 2_048 }));
+    for (const copy of [JSON.stringify(text).replaceAll('/', '\\/'), text.replaceAll(' ', '\u00a0')])
+      assert.equal(read(copy).pem, text);
+  });
+
   it('may come from a private authority whose root is in the file, or sign itself', () => {
     const alone = makeCertificate('Alone', { domains: ['shop.test'] });
     for (const text of [whole(leaf) + root.certificate, alone.certificate + alone.key])
@@ -97,6 +103,12 @@ describe("The owner's certificate", () => {
     'a binary file': [binary + leaf.key, /openssl pkcs12 .* openssl x509 -inform der/],
     'a binary intermediate': [leaf.certificate + binary + leaf.key, /lacks .*openssl x509 -inform der/],
     'PKCS #7': [leaf.certificate.replaceAll('CERTIFICATE', 'PKCS7') + leaf.key, /openssl pkcs7 -print_certs -in/],
+    "PKCS #7 with a certificate's label": [
+      leaf.certificate.replace(/\n[^-]+/, '\nMIIHHgYJKoZIhvcNAQcCoIIHDzCC\n') + leaf.key,
+      /openssl pkcs7 -print_certs -in/,
+    ],
+    'base64 around it': [Buffer.from(whole(leaf)).toString('base64'), /base64 -d/],
+    'a key that may not sign': [whole(issue(['shop.test'], { usage: 0x20 })), /lacks Digital Signature/],
     'a request': [leaf.certificate.replaceAll('CERTIFICATE', '$& REQUEST') + leaf.key, /only the request/],
     'a past date': [whole(issue(['shop.test'], { days: [-9, -1] })), /expired on/],
     'a future date': [whole(issue(['shop.test'], { days: [1, 9] })), /valid only from/],

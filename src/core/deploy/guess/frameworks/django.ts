@@ -31,7 +31,7 @@ const findSqlite = (code: Found): Note[] =>
     code,
     'DATABASES',
     String.raw`\{\s*["']default["']: ?\{\s*["']ENGINE["']: ?["']django\.db\.backends\.sqlite3`,
-    'The settings use SQLite, so each process would have its own file, and lose it at every deploy. Write "import dj_database_url" and DATABASES = {"default": dj_database_url.config()}, and list the packages dj-database-url and psycopg2-binary.',
+    'The settings use SQLite, so each process would have its own file, and lose it at every deploy. Write "import dj_database_url" and DATABASES = {"default": dj_database_url.config()}, and list the packages dj-database-url and psycopg2-binary. A saved deis.jsonc needs "database": true.',
   );
 
 /** Follows the usual ways to write a path, such as `BASE_DIR / "media"` with `BASE_DIR = Path(__file__).parent.parent`. */
@@ -192,7 +192,7 @@ export const django: Framework = {
       code,
       'SECRET_KEY',
       `["']`,
-      'A new SECRET_KEY, because the code has one. Anyone with access to the code can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
+      'A new SECRET_KEY, because the code has one. Anyone with access to the code can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one. A saved deis.jsonc needs "SECRET_KEY": { "generate": true } under "env"',
     ),
     ...adviseOnStyles(code),
   ],

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
+import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { readState } from '../../../src/agent/cluster/state';
 import { adviseOnRelease } from '../../../src/agent/git/pushAdvice';
 import { transport } from '../../../src/agent/system/http';
@@ -78,6 +79,17 @@ describe('A change without new code is not blamed on the code or the setup:', ()
     crashWith(NO_MODULE);
     assert.match(await inTerminal('ps:scale worker=1'), /package\.json/);
   });
+});
+
+it('A failed change of the settings does not ask for the Redis that the app has', async (t) => {
+  const { cluster, computer, crashWith } = await shop(t);
+  const redis = { url: 'redis://:password@192.0.2.56:5050' };
+  await cluster.onAgent(() => updateApp('shop', (old) => ({ ...old, redis })));
+  crashWith('Error: connect ECONNREFUSED 127.0.0.1:6379');
+  await assert.rejects(
+    computer.core.apps.setSettings(CLUSTER, 'shop', { healthCheck: '/up' }, CONTEXT),
+    /shop has a Redis, but does not use it/,
+  );
 });
 
 describe('The lines of a failed attempt, which had the number of the running release,', () => {

@@ -21,6 +21,8 @@ export type Hide = (text: string) => string;
 export interface Printer {
   readonly facts: AppFacts;
   readonly hide: Hide;
+  /** After any other change, the editor knows neither the app's facts nor what the change rules out. */
+  readonly isDeploy: boolean;
 }
 
 /** The app's name and its addresses stay readable, although they are often a part of a value. `more` are hidden too. */
@@ -30,7 +32,8 @@ export function printerOf(state: State, app: AppRecord, data: ReleaseData, more:
   const commands = release === undefined ? ofRecord.commands : new Map(ofRecord.commands).set('release', release);
   const hiding = hidingOf(app, data, [...Object.entries(withDatabase(app, data).config), ...more]);
   const publicNames = [app.name, ...ofRecord.hosts, ...hiding.publicNames];
-  return { facts: { ...ofRecord, commands }, hide: (text) => hideGivenValues(text, hiding.values, publicNames) };
+  const hide: Hide = (text) => hideGivenValues(text, hiding.values, publicNames);
+  return { facts: { ...ofRecord, commands }, hide, isDeploy: app.change?.job === 'deploy' };
 }
 
 export const hideInDiagnosis = (found: Diagnosis | undefined, hide: Hide): Diagnosis | undefined =>
@@ -65,18 +68,18 @@ export function hideUnstoredValues(
 
 /**
  * The error with its lines hidden. A value such as "error" or 5432 is also a part of the message that names the cause. If the hidden
- * lines no longer show that cause, the error brings the diagnosis of the lines as they were printed. So it does with
- * `onlyChange`, which its readers don't know.
+ * lines no longer show that cause, the error brings the diagnosis of the lines as they were printed. So it does after any
+ * change but a deploy.
  */
 export function hideInError(
   { code, message, lines = [], hasNoPort }: AgentError,
-  { facts, hide }: Printer,
+  { facts, hide, isDeploy }: Printer,
   onlyChange?: Source['onlyChange'],
 ): AgentError {
   const hidden = hideInLines(lines, hide);
   const source = { app: facts, isReleaseCommand: code === 'releaseCommandFailed', onlyChange };
   const found = hideInDiagnosis(diagnose(lines, source), hide);
-  const isShown = onlyChange === undefined && isDeepStrictEqual(found, diagnose(hidden, source));
+  const isShown = isDeploy && isDeepStrictEqual(found, diagnose(hidden, source));
   return new AgentError(code, message, hidden, hasNoPort, isShown ? undefined : found);
 }
 

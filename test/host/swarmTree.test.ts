@@ -106,7 +106,7 @@ describe('The tree of a Swarm cluster on this computer', () => {
     const apps = { appsOf: () => ({ apps: [shop] }), currentDetailsOf: () => undefined };
     const running = { ...cluster, platform: { state: 'complete' } } as ClusterSnapshot;
     const row = appsRow(running, { apps, deploys: { building: () => [] } } as never) ?? assert.fail();
-    assert.deepEqual(linesOf(row), ['shop: 1 running · private · 130 MB']);
+    assert.deepEqual(linesOf(row), ['shop: 1 of 1 running · private · 130 MB']);
   });
 
   it('has no price, and no words of Deis or DigitalOcean', () => {

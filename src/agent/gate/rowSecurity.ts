@@ -1,4 +1,4 @@
-/** Row level security that has bound a role of the project binds nobody here, so every customer may see all rows. */
+/** Row level security that has bound a role of the project binds no role here, so every customer may see all rows. */
 import * as v from 'valibot';
 import { describeUnbound, findNewlyUnbound } from '../../core/deploy/sql/rowSecurity';
 import { databaseNameOf } from '../../protocol/database/apps';

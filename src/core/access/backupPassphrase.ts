@@ -1,6 +1,7 @@
 /** Another computer can change the passphrase of the backups. So the cluster decides, and this computer keeps a copy for when it is lost. */
 import { messageOf } from '../model/errors';
 import { backupPassphraseSecret, backupPassphraseTimeSecret } from '../model/cluster/secretKeys';
+import { timeLimit } from '../model/timeLimit';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { SecretStore } from '../ports/host';
 
@@ -49,7 +50,7 @@ export async function findPassphrase(
   const ask = async () => {
     const run = await runner.open(
       clusterId,
-      AbortSignal.any([AbortSignal.timeout(ASK_MS), ...(signal ? [signal] : [])]),
+      AbortSignal.any([timeLimit(ASK_MS), ...(signal ? [signal] : [])]),
     );
     return run.journal.data.isFormed === true ? await run.platform.databases?.backups.readPassphrase(run) : undefined;
   };

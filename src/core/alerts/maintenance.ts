@@ -1,6 +1,7 @@
 /** Keeps planned work from raising an alarm. Every announcement expires, in case this window is closed. */
 import type { OperatorParts } from '../operations/operatorParts';
 import { messageOf } from '../model/errors';
+import { timeLimit } from '../model/timeLimit';
 import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 
@@ -14,7 +15,7 @@ const CALL_MS = 30_000;
 
 /** A failure can only cause a needless alert, so it does not stop the work. */
 async function announce(run: PlatformRun, nodes: readonly string[], minutes: number): Promise<void> {
-  const signal = AbortSignal.any([run.signal, AbortSignal.timeout(CALL_MS)]);
+  const signal = AbortSignal.any([run.signal, timeLimit(CALL_MS)]);
   await run.platform.alerts?.announceMaintenance({ ...run, signal }, nodes, minutes).catch((error: unknown) => {
     run.log.warn(`${run.clusterId}: The cluster could not be told about planned work. ${messageOf(error)}`);
   });

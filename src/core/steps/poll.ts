@@ -1,4 +1,5 @@
 import { ClusterError, type StepRemedy } from '../model/errors';
+import { timeLimit } from '../model/timeLimit';
 import type { Clock } from '../ports/host';
 import type { Run } from '../ports/step';
 import { isTransient } from './retry';
@@ -114,7 +115,7 @@ export async function waitForNone<T>(
 }
 
 /** Aborts after `ms` real milliseconds. Time in which the computer was too busy for a simulated provider does not count. */
-export const answerTimeout = (clock: Clock, ms: number): AbortSignal => clock.timeout?.(ms) ?? AbortSignal.timeout(ms);
+export const answerTimeout = (clock: Clock, ms: number): AbortSignal => clock.timeout?.(ms) ?? timeLimit(ms);
 
 /** The provider's time, asked for again where the clock can only estimate it. */
 export async function readExactTime(clock: Clock, signal: AbortSignal): Promise<number> {

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { ProcessFacts } from '../../../practice/src/protocol';
 import { ClusterError } from '../../core/model/errors';
+import { timeLimit } from '../../core/model/timeLimit';
 import { acquireLock } from '../../core/steps/lock';
 import type { Disposable, Log, SecretStore } from '../../core/ports/host';
 import { attach, type Attached, type OpenPractice } from './attach';
@@ -65,7 +66,7 @@ export class PracticeCloud implements Disposable {
     this.#logFollower ??= followLog(logFileOf(stateFolder), this.#deps.log);
     await mkdir(stateFolder, { recursive: true, mode: 0o700 });
     const token = await this.#token();
-    const limit = AbortSignal.any([this.#stop.signal, AbortSignal.timeout(START_MS)]);
+    const limit = AbortSignal.any([this.#stop.signal, timeLimit(START_MS)]);
     try {
       this.#attached = await this.#findOrStart(token, limit);
     } catch (error) {

@@ -6,6 +6,7 @@ import { localHost } from '../../core/model/cluster/names';
 import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { isOnComputer, isPublic } from '../../core/model/machines/providers';
+import { timeLimit } from '../../core/model/timeLimit';
 import type { Operator } from '../../core/operator';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
@@ -87,7 +88,7 @@ const isClosed = ({ exposure }: ClusterSnapshot): boolean => exposure?.publicPor
 /** The owner's own rules may open the port to this computer only. */
 async function isReachable({ apps }: Operator, clusterId: string, signal: AbortSignal): Promise<boolean> {
   try {
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]);
+    const limited = AbortSignal.any([signal, timeLimit(CONNECT_MS)]);
     (await apps.addresses.connectToRouter(clusterId, limited)).destroy();
     return true;
   } catch {

@@ -4,6 +4,7 @@ import { hasPlatform, type AppDetails } from '../../core/model/cluster/apps';
 import { isSecretName } from '../../core/model/apps/buildValues';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
+import { timeLimit } from '../../core/model/timeLimit';
 import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';
 
@@ -32,7 +33,7 @@ export async function warnOfSecrets(core: Operator, cluster: ClusterSnapshot, ap
   if (!hasAbility(cluster, 'databases') || (app === undefined && !hasPlatform(cluster))) return '';
   const hasBackups = cluster.backups?.includesApps === true;
   const unsaved = await withProgress(`Looking for secrets on ${cluster.name}`, async ({ signal }) => {
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(READ_MS)]);
+    const limited = AbortSignal.any([signal, timeLimit(READ_MS)]);
     const found = await findUnsaved(core, cluster, app, limited).catch(() => undefined);
     signal.throwIfAborted();
     return found;

@@ -26,7 +26,7 @@ const LIMITS = { headersTimeout: 10_000, requestTimeout: 10_000, connectionsChec
 
 const ATTACH = '/practice/attach';
 
-/** Beats never stop, so they don't show that somebody uses the cloud. */
+/** Beats never stop, so they don't show that the cloud is in use. */
 const isBeat = ({ url = '' }: IncomingMessage): boolean => url.startsWith(`${BEAT_PATH}?`);
 
 /** The one HTTP server of the practice cloud. It listens on loopback and answers nothing that came in under another name. */

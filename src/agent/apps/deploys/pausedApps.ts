@@ -4,7 +4,7 @@ import type { State } from '../../cluster/state';
 import { jobsOf } from '../../jobs/definitions/describeJobs';
 import { appsOfSite } from '../releases/keptPlans';
 
-/** Names the apps of a site whose own pause keeps work from running. An app that joins a paused site has one that nobody asked for. */
+/** Names the apps of a site whose own pause keeps work from running. An app that joins a paused site has one that its owner did not ask for. */
 export function warnOfPaused(state: Pick<State, 'apps'>, names: readonly string[]): string[] {
   const site = names.flatMap((name) => appsOfSite(state, name));
   const hasWork = (each: AppRecord): boolean =>

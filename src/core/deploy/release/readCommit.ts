@@ -1,5 +1,6 @@
 /** Finds the commit that a deploy from this computer builds, and whether its history has the one that runs. */
 import type { History } from '../../model/deploys/commit';
+import { timeLimit } from '../../model/timeLimit';
 import type { Deploy, DeploySource, KeptOrigin } from '../../ports/apps';
 import type { DeployTools } from '../../ports/programs';
 
@@ -15,7 +16,7 @@ async function readHistory(
   // A Mac without git offers to install it whenever it is called.
   if (source.kind !== 'docker' || (await folders.placeInRepository(source.folder)) === undefined) return undefined;
   try {
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(GIT_MS)]);
+    const limit = AbortSignal.any([signal, timeLimit(GIT_MS)]);
     return await git.readHistory(source.context ?? source.folder, released, limit);
   } catch {
     signal.throwIfAborted();

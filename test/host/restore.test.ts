@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { Bucket } from '../../src/core/model/data/backups';
 import { ClusterError } from '../../src/core/model/errors';
+import type { Approver, Refusal } from '../../src/core/model/gate';
 import type { KeptData, RestoreReview } from '../../src/core/model/data/restore';
 import type { ClusterSnapshot } from '../../src/core/model/cluster/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -43,6 +44,11 @@ const REVIEW: RestoreReview = {
   basis: 'v1',
 };
 
+const REFUSALS: Refusal[] = [
+  { code: 'workRuns', app: 'shop', text: 'shop-mail has workers.', facts: [{ name: 'shop-mail', key: 'work' }] },
+  { code: 'rowSecurity', app: 'shop', text: 'users loses its policy.', facts: [{ name: 'users', key: 'rows' }] },
+];
+
 describe('Restore Database', () => {
   let done: unknown[];
   let state: { review: RestoreReview; isFull: boolean; switches: boolean[]; document: string };
@@ -57,8 +63,18 @@ describe('Restore Database', () => {
   });
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
+  /** As the client does with what the gate finds. */
+  async function passGate({ approver }: { approver: Approver }): Promise<void> {
+    const { lifted, keys } = approver.consent;
+    const refusals = (state.review.refusals ?? []).filter(
+      ({ code, facts }) => !lifted.includes(code) && !facts.every(({ key }) => keys.includes(key)),
+    );
+    await approver.decide({ refusals, warnings: [] }, false);
+  }
+
   const core = {
-    async ask(_id: string, _ability: string, name: string, input: { id?: string; ids?: string[] }) {
+    async ask(_id: string, _ability: string, name: string, input: { id?: string; ids?: string[] }, context: never) {
+      if (name === 'finishRestore') await passGate(context);
       if (name === 'reviewRestore') return state.review;
       if (name === 'listKeptData') return { kept: KEPT };
       done.push([name, input.id ?? input.ids]);
@@ -74,10 +90,11 @@ describe('Restore Database', () => {
       },
       loadRestore: async (_id: string, _app: string, { source }: { source: object }) =>
         state.isFull ? { lackingBytes: 2 ** 29, kept: KEPT } : (done.push(source), { id: LOADED }),
-      restore: async (_id: string, _app: string, source: object, _context: unknown, choices?: object) => (
-        done.push([source, choices]),
-        []
-      ),
+      async restore(_id: string, _app: string, source: object, context: never, choices?: object) {
+        await passGate(context);
+        done.push([source, choices]);
+        return [];
+      },
     },
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
@@ -162,6 +179,25 @@ describe('Restore Database', () => {
     assert.match(shown[0]?.text ?? '', /delete 1 kept database on live[^]*shop · in use until .* 1 GB/);
     assert.deepEqual(done[0], ['deleteKeptData', ['deis_replaced_2']]);
     assert.deepEqual(done[2], ['finishRestore', LOADED]);
+  });
+
+  it("names running work and lost row level security in its one dialog, which is the user's consent", async () => {
+    state.review = { ...REVIEW, refusals: REFUSALS };
+    stub(choosing('From a Backup', 'shop'));
+    const { shown } = stub(answerBoxes('Restore'));
+    await run();
+    assert.match(shown[0]?.text ?? '', /shop-mail has workers\.\n\nusers loses its policy\./);
+    assert.deepEqual(done.at(-1), ['finishRestore', LOADED]);
+  });
+
+  it('refuses an API caller for each of those until it passes the option that it is told', async () => {
+    state.review = { ...REVIEW, refusals: REFUSALS };
+    const backup = { cluster: cluster.id, app: 'shop', backup: 'abc', confirmed: true };
+    await assert.rejects(run(backup), /"keepRunning": true.*"ignoreRowSecurity": true/);
+    await assert.rejects(run({ ...backup, keepRunning: true }), /^(?!.*workers).*"ignoreRowSecurity": true/);
+    assert.deepEqual(done, []);
+    await run({ ...backup, keepRunning: true, ignoreRowSecurity: true });
+    assert.equal(done.length, 1);
   });
 
   it('gives a program only what it has asked for', async () => {

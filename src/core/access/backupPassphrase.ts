@@ -48,10 +48,7 @@ export async function findPassphrase(
   signal?: AbortSignal,
 ): Promise<FoundPassphrase | undefined> {
   const ask = async () => {
-    const run = await runner.open(
-      clusterId,
-      AbortSignal.any([timeLimit(ASK_MS), ...(signal ? [signal] : [])]),
-    );
+    const run = await runner.open(clusterId, AbortSignal.any([timeLimit(ASK_MS), ...(signal ? [signal] : [])]));
     return run.journal.data.isFormed === true ? await run.platform.databases?.backups.readPassphrase(run) : undefined;
   };
   const answer = await ask().catch((error: unknown) => {

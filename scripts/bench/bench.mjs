@@ -2,14 +2,15 @@
 /**
  * `npm run bench [-- --json] [-- NAME…]`: the product's measures against their limits; exit code 1 when one is missed or is
  * not a positive number.
- * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, isMinimum?, note?}.
+ * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, note?}, which may
+ * have the fields of verdict.mjs.
  * One that exports `isOnRequest` runs only when it is named.
  */
 import '../shared/dependencies.mjs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { isMet, verdictOf } from './verdict.mjs';
+import { isMet, limitOf, verdictOf } from './verdict.mjs';
 import { globSync } from '../shared/files.mjs';
 import { ROOT } from '../shared/root.mjs';
 import '../../test/electronCrypto.cjs';
@@ -24,7 +25,7 @@ for (const file of files) {
   const { measure, isOnRequest = false } = await import(pathToFileURL(file).href);
   if (isOnRequest && positionals.length === 0) continue;
   console.error(`Measuring ${path.basename(file, '.bench.mjs')} …`);
-  for (const row of await measure()) rows.push({ ...row, isMet: isMet(row) });
+  for (const row of await measure()) rows.push({ ...row, limit: limitOf(row), isMet: isMet(row) });
 }
 
 const show = (number) => (Number.isFinite(number) && !Number.isInteger(number) ? number.toFixed(2) : String(number));
@@ -35,10 +36,11 @@ if (values.json === true) {
     row.name,
     `${show(row.value)} ${row.unit}`,
     row.limit === undefined ? '' : `${row.isMinimum ? '≥' : '≤'} ${show(row.limit)} ${row.unit}`,
+    row.recorded === undefined ? '' : show(row.recorded),
     verdictOf(row),
     row.note ?? '',
   ]);
-  const table = [['measure', 'value', 'limit', '', 'note'], ...cells];
+  const table = [['measure', 'value', 'limit', 'recorded', '', 'note'], ...cells];
   const widths = table[0].map((_, column) => Math.max(...table.map((row) => row[column].length)));
   for (const row of table)
     console.log(

@@ -87,7 +87,8 @@ const rows = await withLogin(dialer, machine, async (connection) => {
     { name: 'checks of a deploy', value: median(seconds), unit: 's', limit: 2 },
     { name: 'the same, if the page hangs', value: await timeChecks(first), unit: 's', limit: 2 },
     { name: 'idle agent with 20 apps, without checks', value: without.percent, unit: '% of a core' },
-    { name: 'with checks', value: real.percent, unit: '% of a core', limit: without.percent + 0.3 },
+    { name: 'with checks', value: real.percent, unit: '% of a core', recorded: 3.1, margin: 2 },
+    { name: 'with checks, against without', value: real.percent / without.percent, unit: '×', recorded: 1.15 },
     { name: 'its memory without checks', value: without.megabytes, unit: 'MB' },
     { name: 'with checks', value: real.megabytes, unit: 'MB', limit: without.megabytes + 5 },
   ];

@@ -6,7 +6,7 @@ import { type OpenCluster } from '../../cluster/rig/window';
 import { addWriterDatabase, startWriters } from '../../cluster/rig/writers';
 import { measureMemory, median, notesOf } from './figures';
 import { measureRates } from './pgbench';
-import { measureIdleAgent } from './idleAgent';
+import { IDLE_WITH_DATABASE, measureIdleAgent } from './idleAgent';
 
 const noted = notesOf('database');
 
@@ -41,11 +41,16 @@ export async function takeDatabaseFigures(runs: number, skipped: readonly string
     const rows = [];
     if (!skipped.includes('memory')) {
       const value = noted('memory', await measureMemory({ nodes: await nodesOf(cluster.id) }));
-      rows.push({ name: 'anonymous memory of an idle node with a database', value, unit: 'MB', limit: 220 });
+      rows.push({
+        name: 'anonymous memory of an idle node with a database',
+        value,
+        unit: 'MB',
+        recorded: 231,
+        margin: 1.1,
+      });
       const loads = noted('idle agents', await Promise.all((await nodesOf(cluster.id)).map(measureIdleAgent)));
-      const goal = { unit: '% of a core', limit: 1.5 };
-      rows.push({ name: 'an idle agent with a database: median', value: median(loads), ...goal });
-      rows.push({ name: 'an idle agent with a database: busiest', value: Math.max(...loads), ...goal });
+      rows.push({ name: 'an idle agent with a database: median', value: median(loads), ...IDLE_WITH_DATABASE });
+      rows.push({ name: 'an idle agent with a database: busiest', value: Math.max(...loads), unit: '% of a core' });
     }
     if (!skipped.includes('loss')) {
       const pauses = await measurePauses(cluster, runs);

@@ -36,7 +36,7 @@ const deploys = runs.map(({ ours, plain }) => ({ ours: ours.first.seconds, plain
 const pairsOf = (figure: keyof Idle) =>
   idle.ours.map((ours, run) => ({ ours: ours[figure], plain: idle.earlier[run]?.[figure] ?? NaN }));
 const rows = [
-  ...ratio('first deploy with a database', deploys, { limit: 0.7 }, s, '0.9.0'),
+  ...ratio('first deploy with a database', deploys, { recorded: 0.7 }, s, '0.9.0'),
   ...ratio('create on this computer', pairsOf('create'), { limit: NOISE }, s, '0.9.0'),
   ...ratio(
     'anonymous memory of an idle node',

@@ -3,6 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inNode, type BenchNode } from './contender';
 
 const SECONDS = 60;
+/** This is no ratio, and a computer may be half as fast as the one that it was recorded on. */
+export const IDLE_WITH_DATABASE = { unit: '% of a core', recorded: 2.1, margin: 2 };
 
 /** In hundredths of a second: the agent, its children that have ended, and those that still run. */
 const READ_TICKS = `agent=$(systemctl show --value --property=MainPID deis-agent)

@@ -5,16 +5,18 @@ export interface Pair<T> {
   readonly plain: T;
 }
 
+/** scripts/bench/verdict.mjs judges a row by these. */
+export interface Goal {
+  readonly limit?: number;
+  readonly recorded?: number;
+  readonly margin?: number;
+  readonly isMinimum?: true;
+}
+
 export const s = (seconds: number): string => `${seconds.toFixed(seconds < 1 ? 3 : 1)} s`;
 
 /** Gives the run with the median ratio, so that the ratio agrees with the two numbers beside it. */
-export function ratio(
-  name: string,
-  pairs: Pair<number>[],
-  goal: { limit?: number; isMinimum?: true },
-  show = s,
-  rival = 'plain',
-) {
+export function ratio(name: string, pairs: Pair<number>[], goal: Goal, show = s, rival = 'plain') {
   const ratios = pairs.map(({ ours, plain }) => ours / plain);
   const value = median(ratios);
   const pair = pairs.find(({ ours, plain }) => Object.is(ours / plain, value));

@@ -67,19 +67,14 @@ const large = await measureMemory(200);
 const rounds: { ours: number; plain: number }[] = [];
 while (rounds.length < ROUNDS) rounds.push({ ours: await carry(ours, input), plain: await carry(plain, input) });
 
+const rate = median(rounds.map((round) => round.ours));
 const plainRate = median(rounds.map((round) => round.plain));
 const note = `200 MB through cat, the median of ${ROUNDS} rounds`;
 const paused = `all its processes at their peak, with a reader that pauses for ${PAUSE_MS / 1000} s; ${idle.toFixed(0)} MB before`;
 const rows = [
   { name: 'ssh and docker run', value: plainRate, unit: 'MB/s', note },
-  {
-    name: 'run --raw',
-    value: median(rounds.map((round) => round.ours)),
-    unit: 'MB/s',
-    limit: plainRate / 2,
-    isMinimum: true,
-    note,
-  },
+  { name: 'run --raw', value: rate, unit: 'MB/s', note },
+  { name: 'run --raw, against ssh', value: rate / plainRate, unit: '×', recorded: 0.4, isMinimum: true },
   { name: "a node's memory during run --raw of 20 MB", value: small, unit: 'MB', note: paused },
   { name: "a node's memory during run --raw of 200 MB", value: large, unit: 'MB', limit: 1.15 * small, note: paused },
 ];

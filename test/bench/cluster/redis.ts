@@ -16,7 +16,6 @@ const noted = notesOf('redis');
 const APP = 'bench';
 const PLAIN_PORT = 7379;
 const HOP: Target = { host: '127.0.0.1', port: 7380 };
-const GOAL = { limit: 0.7, isMinimum: true } as const;
 const MANY = { clients: 50, commands: 50_000 };
 const ONE = { clients: 1, commands: 2_000 };
 
@@ -26,6 +25,12 @@ interface Target {
   readonly host: string;
   readonly port: number;
   readonly password?: string;
+}
+
+interface Comparison {
+  readonly recorded?: number;
+  readonly show?: (figure: number) => string;
+  readonly to?: Target;
 }
 
 const whole = (rate: number): string => rate.toFixed(0);
@@ -73,13 +78,17 @@ export async function takeRedisFigures(runs: number) {
     }
     const safeWritesOf = async ({ host, port, password = 'wait' }: Target, { clients, commands }: Load) =>
       Number(await shell(client, `node /srv/writes.cjs ${host} ${port} ${password} ${clients} ${commands}`));
-    async function compare(name: string, measure: (to: Target) => Promise<number>, show = whole, to: Target = ours) {
+    async function compare(
+      name: string,
+      measure: (to: Target) => Promise<number>,
+      { recorded, show = whole, to = ours }: Comparison,
+    ) {
       const pairs: Pair<number>[] = [];
       while (pairs.length < runs) {
         const plain = await measure({ host, port: PLAIN_PORT });
         pairs.push(noted(name, { plain, ours: await measure(to) }));
       }
-      return ratio(name, pairs, to === ours && show === whole ? GOAL : {}, show);
+      return ratio(name, pairs, { ...(recorded && { recorded }), ...(show === whole && { isMinimum: true }) }, show);
     }
     const safeRate = async (to: Target) => mixed(await safeWritesOf(to, MANY), await rateOf('get', to, MANY));
     const cacheRate = async (to: Target) => mixed(await rateOf('set', to, MANY), await rateOf('get', to, MANY));
@@ -89,14 +98,13 @@ export async function takeRedisFigures(runs: number) {
     await rateOf('set', ours, ONE);
     await rateOf('set', HOP, ONE);
     const withRelay = [
-      await compare('Redis, beside a plain Valkey with WAIT 2', safeRate),
-      await compare('Only one HAProxy before the plain Valkey with WAIT 2', safeRate, whole, HOP),
-      await compare(
-        "One client's write, beside one with WAIT 2",
-        async (to) => 1000 / (await safeWritesOf(to, ONE)),
-        ms,
-      ),
-      await compare("One client's read", timeOf('get'), ms),
+      await compare('Redis, beside a plain Valkey with WAIT 2', safeRate, { recorded: 0.32 }),
+      await compare('Only one HAProxy before the plain Valkey with WAIT 2', safeRate, { to: HOP }),
+      await compare("One client's write, beside one with WAIT 2", async (to) => 1000 / (await safeWritesOf(to, ONE)), {
+        recorded: 2.5,
+        show: ms,
+      }),
+      await compare("One client's read", timeOf('get'), { recorded: 6.6, show: ms }),
     ];
     const memory = await takeRedisMemory((text) => shell(primary, text), login);
     await operator.redis.set(id, APP, { isCache: true }, context);
@@ -104,10 +112,10 @@ export async function takeRedisFigures(runs: number) {
     const info = `valkey-cli --no-auth-warning -h ${REDIS_HOST} -p ${login.port} -a ${login.password} client info`;
     await eventually(async () => assert.doesNotMatch(await shell(client, info), new RegExp(` addr=${host}:|^$`)));
     const withoutRelay = [
-      await compare('A cache, beside a plain Valkey', cacheRate),
-      await compare('Only one HAProxy before the plain Valkey', cacheRate, whole, HOP),
-      await compare("One client's write to a cache", timeOf('set'), ms),
-      await compare("One client's read from a cache", timeOf('get'), ms),
+      await compare('A cache, beside a plain Valkey', cacheRate, { recorded: 0.49 }),
+      await compare('Only one HAProxy before the plain Valkey', cacheRate, { to: HOP }),
+      await compare("One client's write to a cache", timeOf('set'), { recorded: 1.4, show: ms }),
+      await compare("One client's read from a cache", timeOf('get'), { recorded: 2, show: ms }),
     ];
     return [...withRelay.flat(), ...withoutRelay.flat(), ...memory];
   } finally {

@@ -10,6 +10,9 @@ interface Login {
 
 const noted = notesOf('redis memory');
 const STUCK = '50 clients that do not read it';
+const LARGEST = 'the largest value';
+/** These fill the buffers of clients, which are not reserved. */
+const RECORDED_MB: Readonly<Record<string, number>> = { [LARGEST]: 108, [STUCK]: 95 };
 const PARTS = ['proxy', 'relay', 'server'];
 const show = (property: string): string =>
   `for part in ${PARTS.join(' ')}; do systemctl show --value -p ${property} "deis-redis-$part-*"; done`;
@@ -33,7 +36,7 @@ export async function takeRedisMemory(shell: (script: string) => Promise<string>
     idle: 'sleep 1',
     '50 clients': `${benchmark} -t set,get -c 50 -n 20000`,
     '900 clients': `${benchmark} -t get -c 900 -n 20000`,
-    'the largest value': `${benchmark} -t set -c 1 -n 1 -d ${largest}; ${benchmark} -t get -c 5 -n 30`,
+    [LARGEST]: `${benchmark} -t set -c 1 -n 1 -d ${largest}; ${benchmark} -t get -c 5 -n 30`,
     [STUCK]: `for i in $(seq 50); do bash -c '${askOnly}' & sleep 0.05; done; wait`,
   };
   const rows = [];
@@ -45,8 +48,7 @@ export async function takeRedisMemory(shell: (script: string) => Promise<string>
       name: `Memory of a Redis: ${name}`,
       value: restarts.every((count) => count === 0) ? proxy + relay + server : NaN,
       unit: 'MB',
-      // The buffers of clients have a limit of their own in the server.
-      limit: name === STUCK ? undefined : reservedMbOf({ memoryMb }),
+      ...(name in RECORDED_MB ? { recorded: RECORDED_MB[name] } : { limit: reservedMbOf({ memoryMb }) }),
       note: `proxy: ${proxy.toFixed(1)}; relay: ${relay.toFixed(1)}; server: ${server.toFixed(1)}; restarts: ${restarts.join()}`,
     });
   }

@@ -132,4 +132,12 @@ describe('The verdict of the bench', () => {
 
     assert.deepEqual(rows.map(isMet), [true, false, true]);
   });
+
+  it('a figure fails only if it is clearly worse than the recorded one', () => {
+    const judge = (row: object) => [0.5, 1.7, 2, 2.4, 3].map((value) => isMet({ ...row, value, recorded: 2 }));
+
+    assert.deepEqual(judge({}), [true, true, true, true, false]);
+    assert.deepEqual(judge({ isMinimum: true }), [false, true, true, true, true]);
+    assert.deepEqual(judge({ margin: 1.05 }), [true, true, true, false, false]);
+  });
 });

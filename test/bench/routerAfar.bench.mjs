@@ -5,7 +5,7 @@ import path from 'node:path';
 import { cached } from '../../scripts/base/cache.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 
-/** It needs root, and about twenty minutes. */
+/** It needs root, and about ten minutes. */
 export const isOnRequest = true;
 
 const CADDY = 'caddy=2.11';

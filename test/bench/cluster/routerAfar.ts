@@ -159,9 +159,9 @@ const rows: object[] = [
   await compare('10 MB down', { ...clear, work: download }),
 ];
 if (hasBbr) {
-  // The first varies widely, and Caddy takes four minutes for the second.
-  const page = { roundTripMs: SLOW_MS, lossPercent: 1, runs: 21, work: loadPage };
-  const large = { roundTripMs: SLOW_MS, lossPercent: 1, runs: 1, work: download };
+  // CUBIC recovers from a loss by the clock, so slow motion would save it round trips. These need an idle computer.
+  const page = { roundTripMs: 100, lossPercent: 1, runs: 21, work: loadPage };
+  const large = { roundTripMs: 100, lossPercent: 1, runs: 3, work: download };
   rows.push(await compare('a first page with 1% loss', page, (caddys) => caddys / 2));
   rows.push(await compare('10 MB down with 1% loss', large, (caddys) => caddys / 10));
 } else console.error('This kernel has no BBR, which droplets use. So the rows with loss are skipped.');

@@ -96,17 +96,23 @@ describe("A router's idle connections", { timeout: 300_000 }, () => {
   it('make room for new visitors before the router is full', async (t) => {
     const router = await startRouter(t);
     const routes = [routeOf('shop', await startProcesses(t, 1))];
-    const sessions: ClientHttp2Session[] = [];
-    const workers = new Set<unknown>();
-    while (sessions.length < MAX_CONNECTIONS * 0.55) {
+    await router.serve(routes, { tls });
+    const session = router.connectHttp2(HOST);
+    const agents: http.Agent[] = [];
+    t.after(() => agents.forEach((agent) => agent.destroy()));
+    const workers = new Set([router.worker()]);
+    await ask(session);
+    // The crowd comes without TLS, so that it is there long before its first connection expires.
+    while (agents.length * 100 <= MAX_CONNECTIONS) {
+      const agent = new http.Agent({ keepAlive: true });
+      agents.push(agent);
+      const pages = await repeatedly(100, () => router.visit('shop.test', { agent }));
+      assert.ok(pages.every(({ status }) => status === 200));
       // The agent does this every second.
       await router.serve(routes, { tls });
       workers.add(router.worker());
-      const crowd = Array.from({ length: 100 }, () => router.connectHttp2(HOST));
-      sessions.push(...crowd);
-      assert.deepEqual(new Set(await repeatedly(100, (index) => ask(crowd[index] ?? assert.fail()))), new Set([200]));
     }
-    assert.ok(sessions.filter(({ closed, destroyed }) => !closed && !destroyed).length <= 200);
+    assert.ok(session.closed || session.destroyed);
     assert.equal(workers.size, 2);
     assert.match(readFileSync(router.root + HAPROXY_CONFIG, 'utf8'), /http-keep-alive 8s/);
   });

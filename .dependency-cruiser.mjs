@@ -18,8 +18,8 @@ const APPLIES_FILE = {
   pathNot: '^src/core/deploy/flow/shared/(caller|deployment)[.]ts$',
 };
 
-/** They draft a missing Dockerfile, and find the root from which the Dockerfile of a workspace's member is built. */
-const FOR_DOCKERFILES = '^src/core/deploy/guess/(templates/writeDraft|facts/memberContext)[.]ts$';
+/** It finds the root from which the Dockerfile of a workspace's member is built. */
+const FOR_DOCKERFILES = '^src/core/deploy/project/facts/memberContext[.]ts$';
 
 export default {
   forbidden: [
@@ -36,14 +36,24 @@ export default {
       to: { path: '^src/protocol/' },
     },
     {
+      name: 'only-the-engine-imports-the-planner',
+      from: { pathNot: '^src/(planner/|engine[.]ts$)' },
+      to: { path: '^src/planner/' },
+    },
+    {
+      name: 'the-planner-has-one-entrance',
+      from: { pathNot: '^src/planner/' },
+      to: { path: '^src/planner/', pathNot: '^src/planner/createPlanner[.]ts$' },
+    },
+    {
       name: 'what-applies-deis-jsonc-guesses-nothing',
       from: APPLIES_FILE,
-      to: { path: ['^src/core/deploy/guess/', DRAFTS], pathNot: FOR_DOCKERFILES },
+      to: { path: ['^src/core/deploy/project/', DRAFTS], pathNot: FOR_DOCKERFILES },
     },
     {
       name: 'deis-jsonc-and-sql-are-below-the-deploy',
       from: { path: '^src/core/deploy/(env|file|sql)/' },
-      to: { path: '^src/core/deploy/(guess|flow|release|diagnosis)/' },
+      to: { path: '^src/core/deploy/(drafts|project|flow|release|diagnosis)/' },
     },
     ...CORE.map((folder, index) => ({
       name: 'core-imports-only-lower-folders',

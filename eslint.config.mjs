@@ -94,11 +94,20 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/core/**/*.ts'],
+    files: ['src/core/**/*.ts', 'src/planner/**/*.ts'],
     rules: forbid(
       ['vscode', 'ssh2', 'digitalocean-js', 'axios', 'node:http', 'node:https', 'node:net'],
       [...BEHIND_PORTS, ...NOT_IN_ENGINE],
     ),
+  },
+  {
+    files: ['src/core/deploy/flow/{file,shared}/**/*.ts'],
+    rules: {
+      'no-restricted-properties': [
+        'error',
+        { property: 'draftFolder', message: 'What applies a deis.jsonc guesses nothing.' },
+      ],
+    },
   },
   { files: ['src/engine.ts'], rules: forbid(['vscode'], NOT_IN_ENGINE) },
   {

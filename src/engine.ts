@@ -17,6 +17,7 @@ import { platformNameOf } from './core/model/cluster/cluster';
 import { partOf } from './core/ports/cloud';
 import { NODE_IMAGE } from './platforms/swarm/setup/nodeImage';
 import { listenOnLoopback } from './adapters/net/listenOnLoopback';
+import { createPlanner } from './planner/createPlanner';
 
 /**
  * Combines adapters and core into a bundle without vscode, loaded when first needed. Resolves when the journals are
@@ -42,6 +43,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     withToken: (name, token) => providers.withToken(name, token),
     readOpenSshKey,
     deployTools: { folders: folderReader, git: createGitClient(findUsersGit) },
+    planner: createPlanner(folderReader),
     userTools: { listen: listenOnLoopback, ssh: userSsh, repositories: createRepositories(findUsersGit) },
     settings: () => options.settings(),
     storageFolder: storagePath,

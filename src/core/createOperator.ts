@@ -46,9 +46,10 @@ import { createBackupOperations } from './backups/backupOperations';
 import { createClusterRestoreOperations } from './restore/clusterRestoreOperations';
 import { createAlertOperations } from './alerts/alertOperations';
 import { withProduction } from './production/productionOperations';
+import type { Planner } from './deploy/drafts/planner';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
-export async function createOperator(deps: OperatorDeps): Promise<Operator> {
+export async function createOperator(deps: OperatorDeps & { readonly planner: Planner }): Promise<Operator> {
   const operations = new RunningOperations(
     (id) => clusterStore.lockFileOf(id),
     (id) => clusterStore.touch(id),
@@ -92,7 +93,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     changed,
     snapshotOf: (clusterId) => snapshots().find(({ id }) => id === clusterId) ?? refuseUnknown(clusterId),
   };
-  const areas: Areas = createAreas(parts, faults, unknown);
+  const areas: Areas = createAreas(parts, deps.planner, faults, unknown);
   observer.onDidChange(changed);
   const keeper = new ReservedIpKeeper(parts);
   const rosters = followRosters(parts);
@@ -141,7 +142,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
 
 type Areas = Omit<Operator, 'snapshots' | 'onDidChange' | 'watch' | 'refresh' | 'dispose'>;
 
-function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownClusters): Areas {
+function createAreas(parts: OperatorParts, planner: Planner, faults: FaultWatch, unknown: UnknownClusters): Areas {
   const ask = createAsk(parts);
   const members = createMemberOperations(parts);
   const recovery = createRecoveryOperations(parts);
@@ -181,7 +182,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     clusterRestores: createClusterRestoreOperations(parts, { ask, databases, redis, apps }),
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
-    deploys: withDeployStep(createDeployOperations(parts, { ask, apps, plans, databases, redis }), lessons),
+    deploys: withDeployStep(createDeployOperations(parts, { ask, apps, plans, planner, databases, redis }), lessons),
     plans,
     dns,
 

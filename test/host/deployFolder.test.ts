@@ -20,6 +20,7 @@ import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { fakeRun } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
+import { createPlanner } from '../../src/planner/createPlanner';
 
 const DOCKERFILE = 'FROM busybox\nRUN --mount=type=cache,target=/a true\nCOPY --link . .\nEXPOSE 80\n';
 
@@ -53,7 +54,7 @@ describe('From the Explorer', () => {
       }));
     const parts = { deps: { deployTools: { folders: folderReader } } } as unknown as OperatorParts;
     const deploys = {
-      ...createDeployOperations(parts, {} as never),
+      ...createDeployOperations(parts, { planner: createPlanner(folderReader) } as never),
       canPush: () => Promise.resolve(undefined),
       run: fakeRun(({ cluster: { id }, app, source: given }) => {
         const source = given as FolderSource;

@@ -3,9 +3,8 @@ import type { OperatorParts } from '../operations/operatorParts';
 import type { DeployContext, DeploySource } from '../ports/apps';
 import type { Deployed } from './release/appDeploy';
 import { findContext } from './source/buildContext';
-import { findMemberContext } from './guess/facts/memberContext';
+import { findMemberContext } from './project/facts/memberContext';
 import { readPorts, type ExposedPorts } from './dockerfile/exposedPorts';
-import { readFolder, readSubfolders } from './guess/facts/folder';
 import type { DeployCaller, DeployDisplay } from './flow/shared/caller';
 import { deploy } from './flow/deploy';
 import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
@@ -18,7 +17,6 @@ import { readingOnce } from './flow/readOnce';
 import { readDrafts, readDraftWarnings } from './flow/draft/readDrafts';
 import { readEnvValues } from './env/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
-import { draftsOf, explainNoDraft } from './guess/templates/drafts';
 import type { WindowsScripts } from '../model/deploys/deployFailure';
 import { APP_FILE } from '../model/apps/appFile';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
@@ -126,12 +124,9 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
     locateDockerfile: (folder: string, name?: string) =>
       tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
     /** Why there is no draft. Undefined: nothing in the folder was recognized. */
-    async explainNoDraft(folder: string) {
-      const facts = await readFolder(tools.folders, folder);
-      return explainNoDraft(facts, await readSubfolders(tools.folders, folder, facts));
-    },
+    explainNoDraft: (folder: string) => areas.planner.explainNoDraft(folder),
     /** For a folder without a Dockerfile. Writes nothing. */
-    draftDockerfiles: async (folder: string) => draftsOf(await readFolder(tools.folders, folder)),
+    draftDockerfiles: (folder: string) => areas.planner.draftDockerfiles(folder),
     /** Undefined if the folder has no Dockerfile. */
     async readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined> {
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');

@@ -1,5 +1,5 @@
 /** After a change of an app's domains, and after Enable HTTPS, offers to update the values that have its address. */
-import type { DomainEvent } from '../../core/deploy/guess/plan/newAddresses';
+import type { DomainEvent } from '../../core/deploy/addresses/newAddresses';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { joinNames } from '../../core/model/format';
 import { isOnComputer } from '../../core/model/machines/providers';

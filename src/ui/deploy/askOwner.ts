@@ -1,7 +1,7 @@
 /** The questions that come before the draft of a deis.jsonc is shown. */
 import path from 'node:path';
-import type { Question } from '../../core/deploy/guess/plan/sheet';
 import { choose } from '../dialogs';
+import type { Question } from '../../core/deploy/drafts/planner';
 
 const PLAN_FOLLOWS = 'You will see a plan before anything is deployed';
 

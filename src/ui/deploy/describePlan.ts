@@ -1,6 +1,6 @@
 import { nodeMbOf } from '../../core/deploy/file/forProgram';
 import type { ProposedDraft } from '../../core/deploy/flow/shared/deployment';
-import type { Note } from '../../core/deploy/guess/frameworks/framework';
+import type { Note } from '../../core/deploy/project/frameworks/framework';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { formatMb } from '../../core/model/format';
 import { describeDockerfile } from './offerDockerfile';

@@ -1,6 +1,6 @@
 /** What a model is told of a folder, by `deis_plan` and by the prompt alike: its plan, and the drafts of the files that it lacks. */
 import type { DraftedFiles } from '../../core/deploy/flow/draft/readDrafts';
-import type { Note } from '../../core/deploy/guess/frameworks/framework';
+import type { Note } from '../../core/deploy/project/frameworks/framework';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/apps/appFile';

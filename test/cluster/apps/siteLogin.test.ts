@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { it } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { DomainEvent } from '../../../src/core/deploy/guess/plan/newAddresses';
+import type { DomainEvent } from '../../../src/core/deploy/addresses/newAddresses';
 import { acceptCertificate, inBrowser } from '../builds/logins';
 import { assertNoWarning } from '../checks/warnings';
 import { runPlan } from '../deploy/firstDeploy';

@@ -6,8 +6,8 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { readCompose } from '../../../src/core/deploy/guess/plan/read/compose';
-import type { Service } from '../../../src/core/deploy/guess/plan/read/service';
+import { readCompose } from '../../../src/planner/plan/read/compose';
+import type { Service } from '../../../src/planner/plan/read/service';
 
 interface Reference {
   image?: string;

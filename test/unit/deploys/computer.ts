@@ -31,6 +31,7 @@ import { readCall, Target } from '../../../src/ui/target';
 import { answeredList } from '../../answeredList';
 import { DOMAIN, GIT_KEY, type MemoryCluster } from './memoryCluster';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
+import { createPlanner } from '../../../src/planner/createPlanner';
 
 export type Files = Record<string, string>;
 
@@ -139,7 +140,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     runner,
     ...areas,
     git: createGitOperations(all, apps.create),
-    deploys: createDeployOperations(all, areas as never),
+    deploys: createDeployOperations(all, { ...areas, planner: createPlanner(folderReader) } as never),
     refresh: async () => undefined,
     lessons: { reach: ignore },
   };

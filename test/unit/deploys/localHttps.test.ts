@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import { findNewAddresses } from '../../../src/core/deploy/guess/plan/newAddresses';
+import { findNewAddresses } from '../../../src/core/deploy/addresses/newAddresses';
 import { LETS_ENCRYPT_HOST } from '../../../src/core/model/apps/https';
 import { enableHttps } from '../../../src/ui/https/commands';
 import { Target } from '../../../src/ui/target';

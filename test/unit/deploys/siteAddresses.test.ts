@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import { withNewAddress } from '../../../src/core/deploy/guess/plan/newAddresses';
+import { withNewAddress } from '../../../src/core/deploy/addresses/newAddresses';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { destroyApp } from '../../../src/ui/apps/commands';
 import { openApp } from '../../../src/ui/apps/open';

@@ -22,6 +22,7 @@ import { onMessage } from '../../onMessage';
 import { SETTINGS } from '../../samples';
 import { FakeWorld } from './fakeWorld';
 import { listenOnLoopback } from '../../../src/adapters/net/listenOnLoopback';
+import { createPlanner } from '../../../src/planner/createPlanner';
 
 /** Generated once, because RSA keys are slow. */
 export const OWN_KEY = { privateKey: await generatePrivateKey() };
@@ -108,6 +109,7 @@ export class Harness {
       platformOf: () => world.platform,
       accountOf: () => partOf(world.provider, 'account').getAccount(),
       deployTools: { folders: folderReader, git: createGitClient(() => findGit([])) },
+      planner: createPlanner(folderReader),
       userTools: { listen: listenOnLoopback, ssh: userSsh, repositories: createRepositories(() => findGit([])) },
       settings: () => SETTINGS,
       storageFolder: folder,

@@ -44,7 +44,9 @@ describe('The table of features in docs/development/architecture.md', () => {
 });
 
 it('Every path in docs/development/architecture.md exists', () => {
-  const paths = [...PAGE.matchAll(/`((?:src|test|ui|core|agent|protocol|platforms|providers|adapters)\/[\w./]+)`/g)];
+  const paths = [
+    ...PAGE.matchAll(/`((?:src|test|ui|core|agent|protocol|platforms|providers|adapters|planner)\/[\w./]+)`/g),
+  ];
 
   assert.deepEqual(
     paths.flatMap(([, place = '']) => (place.includes('NAME') || exists(place) ? [] : place)),

@@ -1,5 +1,4 @@
 /** What is wrong with the app's own code, its imports or its commands. */
-import { MARK } from '../guess/recipe/placeholders';
 import {
   at,
   CORRECT,
@@ -12,6 +11,7 @@ import {
   type Output,
   type Rule,
 } from './rule';
+import { PLACEHOLDER_MARK } from '../../model/apps/buildValues';
 
 /** The modules that each version of Python, or its image, no longer has. */
 const REMOVED_MODULES = [
@@ -128,7 +128,7 @@ export const CODE_RULES: readonly Rule[] = [
     'end',
   ),
   rule([/Error occurred prerendering page "(?<name>[^"]{1,200})"/], ({ name }, { text }) => {
-    if (!text.includes(MARK)) return undefined;
+    if (!text.includes(PLACEHOLDER_MARK)) return undefined;
     return {
       cause: `Next.js renders the page ${quote(name)} during the build, which has no database and only placeholders for values.`,
       nextStep: `Add "export const dynamic = 'force-dynamic'" to that page, or use getServerSideProps in the Pages Router.`,

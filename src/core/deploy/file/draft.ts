@@ -94,3 +94,6 @@ export const printDraft = (apps: readonly DraftedApp[], warnings: readonly strin
       { key: 'apps', entries: apps.map(entryOfApp) },
     ],
   );
+
+export const commandsOf = ({ image, release, processes = {} }: AppKeys): string[] =>
+  [image, release, ...Object.values(processes).map(({ command }) => command)].filter((each) => each !== undefined);

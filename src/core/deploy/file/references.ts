@@ -66,3 +66,7 @@ export const escapeReferences = (text: string): string =>
 /** The reference to a database's URL. The app's first database has an empty name. */
 export const referenceToDatabase = (name: string): string =>
   `\${{${['database', name, 'url'].filter(Boolean).join('.')}}}`;
+
+/** Such as `postgresql+asyncpg://${{database.user}}:${{database.password}}@${{database.host}}`, which has no word of its own. */
+export const hasOnlyReferences = (text: string): boolean =>
+  withoutReferences(text) !== text && /^(?:[a-z+:\d]{1,40}:\/\/)?[\s:/@,[\]"]*$/.test(withoutReferences(text));

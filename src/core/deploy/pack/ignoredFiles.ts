@@ -10,8 +10,13 @@ import { flagValue, type Instruction } from '../dockerfile/parse';
 import { findStage, readStages, type Stage } from '../dockerfile/stages';
 import { isEnvFile } from '../env/envFileNames';
 import { sourcesOf } from '../source/buildContext';
-import { BUILT_FILES, NEEDED } from '../guess/templates/ignoreList';
 import { findGeneratedSite } from './generatedSite';
+
+/** A written Dockerfile relies on these files, also where git ignores them. */
+export const NEEDED =
+  /^(?:Procfile|Pipfile|package\.json|package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|bun\.lockb|(?:bun|yarn|uv|poetry|Pipfile)\.lock|requirements\.txt|pyproject\.toml|go\.(?:mod|sum))$/;
+export const BUILT_FILES =
+  /\.(?:\*|html|css|[cm]?js|json|map|wasm|xml|txt|svg|png|jpe?g|gif|webp|avif|ico|pdf|woff2?|ttf|mp[34]|webm)$/;
 
 export interface WithoutIgnored {
   readonly packed: PackedFolder;

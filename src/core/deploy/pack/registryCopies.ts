@@ -2,12 +2,12 @@
 import type { Instruction } from '../dockerfile/parse';
 import { placesIn } from '../dockerfile/inImage';
 import { readStages } from '../dockerfile/stages';
-import { packagesOf } from '../guess/facts/manifest';
-import { installsPackages } from '../guess/facts/memberContext';
-import { readNode } from '../guess/facts/node';
-import type { Project } from '../guess/facts/project';
-import { listMembers, withDependencies, type Member } from '../guess/facts/workspace';
-import { satisfies } from '../guess/recipe/versions';
+import { packagesOf } from '../project/facts/manifest';
+import { installsPackages } from '../project/facts/memberContext';
+import { readNode } from '../project/facts/node';
+import type { Project } from '../project/facts/project';
+import { listMembers, withDependencies, type Member } from '../project/facts/workspace';
+import { satisfies } from '../project/facts/versions';
 
 interface Build {
   /** Where the Dockerfile is, such as `apps/web/`. */

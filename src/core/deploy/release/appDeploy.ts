@@ -19,7 +19,7 @@ import { fromContext } from '../source/buildContext';
 import { describeFirstPage, isGoodAnswer, warnOfSilence } from './deployNotes';
 import type { Advice } from '../diagnosis/rule';
 import { withoutUnknownCause } from '../diagnosis/diagnose';
-import { withMemberContext } from '../guess/facts/memberContext';
+import { withMemberContext } from '../project/facts/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';

@@ -40,3 +40,6 @@ export const isSecretName = (name: string): boolean =>
   /(?:PASSWORD|PASSWD|SECRET|TOKEN|SALT|APIKEY|(?:^|_|DB)(?:PASS|PWD|KEYS?)|KEY_BASE|KEY_ID)$/i.test(name) &&
   !/PUBLIC|PUBLISHABLE/i.test(name) &&
   !isPublicName(name);
+
+/** Every stand-in for a variable that a written Dockerfile gives its build contains this text. */
+export const PLACEHOLDER_MARK = 'build-placeholder';

@@ -1,7 +1,7 @@
 /** Packs a folder for a build on Deis V1, without the files that git ignores and that would leak. */
 import { parseDockerfile } from '../../../core/deploy/dockerfile/parse';
 import { keepValuesOfImage, type BuildWithoutFiles } from '../../../core/deploy/env/valuesOfImage';
-import { openProject } from '../../../core/deploy/guess/facts/project';
+import { openProject } from '../../../core/deploy/project/facts/project';
 import { findLostPassword } from '../../../core/deploy/pack/generatedSite';
 import { withoutIgnoredFiles } from '../../../core/deploy/pack/ignoredFiles';
 import { refuse } from '../../../core/model/apps/appRules';

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readFolder } from '../../../../src/core/deploy/guess/facts/folder';
-import { draftsOf } from '../../../../src/core/deploy/guess/templates/drafts';
-import { findFallback } from '../../../../src/core/deploy/guess/templates/fallbacks';
+import { readFolder } from '../../../../src/planner/facts/folder';
+import { draftsOf } from '../../../../src/planner/templates/drafts';
+import { findFallback } from '../../../../src/core/deploy/drafts/fallbacks';
 import { folderOf } from './plans';
 
 const recorded = (name: string): string => readFileSync(`test/fixtures/failures/steps/${name}.txt`, 'utf8');

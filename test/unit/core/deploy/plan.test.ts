@@ -3,9 +3,7 @@ import { symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/deploy/env/interpolate';
-import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv, type Files } from './plans';
 
@@ -251,14 +249,6 @@ describe('A plan', () => {
   ];
   for (const [files, reason] of REFUSED)
     it(`names what can't work: ${reason.source}`, async (t) => assert.match((await planOf(t, files)).refusals, reason));
-
-  it('is printed by a first push, without what the app has', async (t) => {
-    const BARE = { hasDatabase: false, hasRedis: false, hasFolder: false, configNames: [], settings: DEFAULT_SETTINGS };
-    const folder = await folderOf(t, { Dockerfile, ...dependencies('pg', 'bullmq') });
-    const [, ...lines] = await describeOffer(folder, 'shop', { ...BARE, hasDatabase: true });
-    assert.deepEqual(lines, ['  - Add a Redis']);
-    assert.deepEqual(await describeOffer(await folderOf(t, { Dockerfile }), 'shop', BARE), []);
-  });
 });
 
 describe('A Compose file', { timeout: 60_000 }, () => {

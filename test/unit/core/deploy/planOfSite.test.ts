@@ -1,9 +1,9 @@
 /** The plan of a repository that has a front end and an API. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { Choices } from '../../../../src/core/deploy/guess/plan/draftFolder';
 import { compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
+import type { Choices } from '../../../../src/core/deploy/drafts/planner';
 
 async function planOf(t: TestContext, files: Files, choices?: Choices) {
   const made = await planIn(await folderOf(t, files), choices);

@@ -11,8 +11,9 @@ import { parseAppFile } from '../../../../src/core/deploy/file/parse';
 import { readTables } from '../../../../src/core/deploy/file/readTables';
 import { NO_APP } from '../../../../src/core/deploy/flow/file/readDeclared';
 import { warningsOfDraft } from '../../../../src/core/deploy/flow/programQuestions';
-import { draftFolder, type Choices } from '../../../../src/core/deploy/guess/plan/draftFolder';
-import { describeWriting } from '../../../../src/core/deploy/guess/templates/writeDraft';
+import { draftFolder } from '../../../../src/planner/plan/draftFolder';
+import { describeWriting } from '../../../../src/core/deploy/drafts/writeDraft';
+import type { Choices } from '../../../../src/core/deploy/drafts/planner';
 
 export type Files = Record<string, string>;
 

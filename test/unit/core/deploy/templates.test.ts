@@ -5,9 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readFolder } from '../../../../src/core/deploy/guess/facts/folder';
-import { draftsOf, type NewFiles } from '../../../../src/core/deploy/guess/templates/drafts';
-import { chooseVersion, reaches } from '../../../../src/core/deploy/guess/recipe/versions';
+import { readFolder } from '../../../../src/planner/facts/folder';
+import { draftsOf } from '../../../../src/planner/templates/drafts';
+import { chooseVersion, reaches } from '../../../../src/core/deploy/project/facts/versions';
+import type { NewFiles } from '../../../../src/core/deploy/drafts/writeDraft';
 
 type Files = Readonly<Record<string, string | object>>;
 

@@ -5,8 +5,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readFolder } from '../../../../src/core/deploy/guess/facts/folder';
-import { draftsOf } from '../../../../src/core/deploy/guess/templates/drafts';
+import { readFolder } from '../../../../src/planner/facts/folder';
+import { draftsOf } from '../../../../src/planner/templates/drafts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -80,6 +80,7 @@ export class Computers {
       platformOf: () => ({ ...this.world.platform, ...(this.knowsRoster && { roster }) }),
       accountOf: () => assert.fail('This provider has no accounts.'),
       deployTools: unused('deployTools'),
+      planner: unused('planner'),
       userTools: unused('userTools'),
       settings: () => SETTINGS,
       storageFolder,

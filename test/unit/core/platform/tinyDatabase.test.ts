@@ -87,6 +87,7 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
     storageFolder: folder,
     accountOf: () => assert.fail('This provider has no accounts.'),
     deployTools: unused('deployTools'),
+    planner: unused('planner'),
     userTools: { listen: listenOnLoopback, ssh: unused('ssh'), repositories: unused('repositories') },
     secrets: {
       get: (key) => Promise.resolve(secrets.get(key)),

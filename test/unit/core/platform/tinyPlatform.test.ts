@@ -45,6 +45,7 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     platformOf: () => ({ ...world.platform, updates }),
     accountOf: () => assert.fail('This provider has no accounts.'),
     deployTools: unused('deployTools'),
+    planner: unused('planner'),
     userTools: unused('userTools'),
     settings: () => SETTINGS,
     storageFolder: folder,

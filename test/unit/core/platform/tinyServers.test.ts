@@ -91,6 +91,7 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
     platformOf: () => platform,
     accountOf: () => assert.fail('Servers have no account.'),
     deployTools: unused('deployTools'),
+    planner: unused('planner'),
     userTools: unused('userTools'),
     settings: () => SETTINGS,
     storageFolder: folder,

@@ -10,7 +10,7 @@ import type { Tables } from '../../../model/deploys/tables';
 import type { FolderSource } from '../../../ports/apps';
 import { describeMissingFile } from '../../file/describe';
 import { describeCompose, hadFile, readWithoutFile } from '../../file/withoutFile';
-import { describeWriting } from '../../guess/templates/writeDraft';
+import { describeWriting } from '../../drafts/writeDraft';
 import { originOf } from '../../source/origin';
 import { asGiven, type Deployment, type FolderRequest, type SourceRequest } from '../shared/deployment';
 import { writeMissing } from '../shared/dockerfiles';
@@ -63,7 +63,7 @@ async function readCode(flow: Flow, request: FolderRequest, app: string): Promis
 
   const source = await findSource(flow, request, app);
   const planned = plannedApp(kept, app);
-  const { build, refusal } = await findRecordedBuild(folders, source, { app, live: own, planned });
+  const { build, refusal } = await findRecordedBuild(flow, source, { app, live: own, planned });
   const named = { dockerfile: 'Dockerfile', ...source };
   const isRecorded = build?.place === '' && build.dockerfile === named.dockerfile && refusal === undefined;
   const change =
@@ -80,7 +80,7 @@ async function readCode(flow: Flow, request: FolderRequest, app: string): Promis
     if (name !== app && isUnnamedImage) continue;
     const found: RecordedBuild =
       change === undefined
-        ? await findRecordedBuild(folders, source, { app: name, live, planned: plannedApp(kept, name) })
+        ? await findRecordedBuild(flow, source, { app: name, live, planned: plannedApp(kept, name) })
         : { source: named, top: source.folder };
     const { record, hasSqlFiles = hasGuessedSql(kept, live.databases.length > 0) } = live;
     const left = await readWithoutFile(folders, found.top, { app: name, kept, record, hasSqlFiles });
@@ -89,7 +89,7 @@ async function readCode(flow: Flow, request: FolderRequest, app: string): Promis
   }
   const refusals = apps.flatMap((each) => each.refusal ?? []);
   const isUnrecorded = (kept ?? own.origin ?? own.image ?? source.dockerfile) === undefined;
-  const compose = isUnrecorded ? await findComposeBuild(folders, source.folder) : undefined;
+  const compose = isUnrecorded ? await findComposeBuild(flow, source.folder) : undefined;
   if (compose !== undefined) unapplied.add(describeCompose(app));
   if (compose?.other !== undefined && !isFile) refusals.splice(0, Infinity, describeUnrecorded(app, compose.other));
   const plan = compose && { app, isFromFile: false, usesCompose: true, apps: {}, shown: [] };

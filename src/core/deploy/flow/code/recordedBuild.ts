@@ -5,13 +5,11 @@ import { ignoring } from '../../../model/errors';
 import { currentBuild, type PlannedApp } from '../../../model/deploys/keptPlan';
 import { describeOrigin, seenFrom, type Origin } from '../../../model/deploys/origin';
 import type { AppToDeploy, FolderSource } from '../../../ports/apps';
-import type { FolderReader } from '../../../ports/programs';
 import { readPorts } from '../../dockerfile/exposedPorts';
 import { hasStage, withStage } from '../../dockerfile/stages';
 import { buildOf } from '../../file/appFile';
 import { describeKeptPort } from '../../file/withoutFile';
-import { draftFolder } from '../../guess/plan/draftFolder';
-import { draftDockerfile, type WrittenDraft } from '../../guess/templates/writeDraft';
+import type { WrittenDraft } from '../../drafts/writeDraft';
 import {
   canBuild,
   contextOf,
@@ -22,6 +20,7 @@ import {
   sourceOf,
 } from '../../source/origin';
 import type { RunningApp } from '../file/readDeclared';
+import type { Flow } from '../shared/flow';
 
 export interface RecordedBuild extends Pick<AppToDeploy, 'source' | 'planned'> {
   /** What it was built from, as seen from the given folder. Absent: an image, or nothing is recorded. */
@@ -53,10 +52,11 @@ export const topOf = (folder: string, place = ''): string | undefined =>
  * Undefined if no such file has the app. `other` is what that file builds, unless that is the last stage of the folder's Dockerfile.
  */
 export async function findComposeBuild(
-  folders: FolderReader,
+  { parts, planner }: Flow,
   folder: string,
 ): Promise<{ readonly other?: Origin } | undefined> {
-  const draft = await draftFolder(folders, folder).catch(ignoring('invalidInput'));
+  const { folders } = parts.deps.deployTools;
+  const draft = await planner.draftFolder(folder).catch(ignoring('invalidInput'));
   if (draft?.usesCompose !== true) return undefined;
   const build = draft.apps[0] && buildOf(draft.apps[0].set);
   if (build === undefined || !(await canBuild(folders, folder, build))) return {};
@@ -64,32 +64,34 @@ export async function findComposeBuild(
 }
 
 /** For an app that has no recorded build. */
-async function buildAsGiven(folders: FolderReader, given: FolderSource, app: string): Promise<RecordedBuild> {
+async function buildAsGiven({ parts, planner }: Flow, given: FolderSource, app: string): Promise<RecordedBuild> {
+  const { folders } = parts.deps.deployTools;
   const { folder, dockerfile } = given;
   const found = { source: given, top: folder };
   if ((await folders.withDockerfile(dockerfile).locate(folder, 'Dockerfile')) !== undefined) return found;
-  const draft = dockerfile === undefined ? await draftDockerfile(folders, folder) : undefined;
+  const [draft] = dockerfile === undefined ? await planner.draftDockerfiles(folder) : [];
   const refusal = `${app} runs already, so it gets only new code, but ${folder} has no ${dockerfile ?? 'Dockerfile'}. Add one, or run Write ${APP_FILE} and name the build there.`;
   return { ...found, ...(draft === undefined ? { refusal } : { missing: { folder, draft } }) };
 }
 
 /** Only a Dockerfile that a deploy has written is written again. */
-async function draftAgain(folders: FolderReader, top: string, build: Origin): Promise<WrittenDraft | undefined> {
-  if (!(await hasFolder(folders, top, build.place))) return undefined;
+async function draftAgain({ parts, planner }: Flow, top: string, build: Origin): Promise<WrittenDraft | undefined> {
+  if (!(await hasFolder(parts.deps.deployTools.folders, top, build.place))) return undefined;
   const folder = path.resolve(top, build.place);
-  const draft = await draftDockerfile(folders, folder, build.dockerfile);
+  const [draft] = await planner.draftDockerfiles(folder, build.dockerfile);
   const wasWritten = build.isWritten === true || build.hash === hashDockerfile(draft?.dockerfile ?? '');
   return draft && wasWritten ? { folder, draft } : undefined;
 }
 
 export async function findRecordedBuild(
-  folders: FolderReader,
+  flow: Flow,
   given: FolderSource,
   { app, live, planned }: Wanted,
 ): Promise<RecordedBuild> {
+  const { folders } = flow.parts.deps.deployTools;
   const { folder } = given;
   const recorded = currentBuild(planned, live.origin);
-  if (recorded === undefined && planned === undefined) return await buildAsGiven(folders, given, app);
+  if (recorded === undefined && planned === undefined) return await buildAsGiven(flow, given, app);
   if (recorded === undefined) {
     const { image, port } = live;
     const refusal = `${app} runs an image whose name the cluster has not recorded. Run Write ${APP_FILE}, and name the image there.`;
@@ -107,7 +109,7 @@ export async function findRecordedBuild(
     folderAbove(folder, seen.place) !== undefined;
   const build = isOwnFolder ? { ...seen, place: '' } : seen;
   const own = await readDockerfile(folders, folder, build);
-  const missing = own === undefined ? await draftAgain(folders, folder, build) : undefined;
+  const missing = own === undefined ? await draftAgain(flow, folder, build) : undefined;
   const text = own ?? missing?.draft.dockerfile;
   if (text === undefined || (build.stage !== undefined && !hasStage(text, build.stage)))
     return { source: given, build, refusal: describeGone(app, describeOrigin(recorded)) };

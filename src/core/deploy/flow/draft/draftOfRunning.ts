@@ -16,9 +16,8 @@ import { printDraft } from '../../file/draft';
 import { STORES } from '../../file/references';
 import type { AppKeys } from '../../file/schema';
 import { findRecordedInit, hadFile } from '../../file/withoutFile';
-import { draftFromRunning, type RunningPart } from '../../guess/plan/draft/fromRunning';
-import { withUnapplied } from '../../guess/plan/draft/unapplied';
-import { draftFolder } from '../../guess/plan/draftFolder';
+import { draftFromRunning, type RunningPart } from './fromRunning';
+import { withUnapplied } from './unapplied';
 import { canBuild, readDockerfile } from '../../source/origin';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from '../file/readDeclared';
 import { findComposeBuild } from '../code/recordedBuild';
@@ -26,9 +25,9 @@ import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 
 /** What the project's committed files ask for. Undefined if they can't be read. */
-async function readGuess({ parts }: Flow, folder: string, subfolders: readonly string[] | undefined) {
+async function readGuess({ planner }: Flow, folder: string, subfolders: readonly string[] | undefined) {
   try {
-    return (await draftFolder(parts.deps.deployTools.folders, folder, { subfolders })).apps;
+    return (await planner.draftFolder(folder, { subfolders })).apps;
   } catch (error) {
     if (ClusterError.is(error, 'invalidInput')) return undefined;
     throw error;
@@ -58,12 +57,12 @@ function draftImage({ kept, key, live, guess }: Drafting): { keys: AppKeys; warn
 }
 
 /** A build that is gone is written as it was recorded, for the user to correct. @throws ClusterError invalidInput */
-async function draftBuild(drafting: Drafting): Promise<{ keys: AppKeys; warning: string | undefined }> {
+async function draftBuild(flow: Flow, drafting: Drafting): Promise<{ keys: AppKeys; warning: string | undefined }> {
   const { folders, folder, kept, name, key, live, guess } = drafting;
   const planned = plannedApp(kept, name);
   const origin = currentBuild(planned, live.origin);
   if (origin === undefined && (planned ?? live.image) !== undefined) return draftImage(drafting);
-  const ofCompose = (origin ?? kept) === undefined ? (await findComposeBuild(folders, folder))?.other : undefined;
+  const ofCompose = (origin ?? kept) === undefined ? (await findComposeBuild(flow, folder))?.other : undefined;
   const recorded: NonNullable<typeof origin> = origin ?? ofCompose ?? { place: '', dockerfile: 'Dockerfile' };
   const seen = seenFrom(recorded, await folders.placeInRepository(folder));
   const isOutside = seen.place.startsWith('../');
@@ -136,7 +135,7 @@ export async function draftOfRunning(
     const live = running.apps.get(each.name) ?? NO_APP;
     const guess = each.name === site ? guessed?.[0] : guessed?.find(({ key }) => key === each.key);
     const drafting = { ...each, folders, folder, kept, live, guess: guess?.set };
-    const { keys, warning } = await draftBuild(drafting);
+    const { keys, warning } = await draftBuild(flow, drafting);
     if (warning !== undefined) warnings.push(warning);
     const procfile = path.posix.join(keys.folder ?? '', 'Procfile');
     const stopSeconds = live.record ? numbersOf(live.record.fields, 'stop') : plannedApp(kept, each.name)?.stopSeconds;

@@ -4,7 +4,6 @@ import { APP_FILE } from '../../../model/apps/appFile';
 import { cancelled } from '../../../model/errors';
 import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
 import type { FolderSource } from '../../../ports/apps';
-import type { Choices } from '../../guess/plan/draftFolder';
 import { readPorts } from '../../dockerfile/exposedPorts';
 import { withStage } from '../../dockerfile/stages';
 import { buildOf } from '../../file/appFile';
@@ -24,6 +23,7 @@ import { writeMissing } from '../shared/dockerfiles';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
 import { compareDraft, readDraft, type ComparedDraft, type Drafted } from './readDraft';
+import type { Choices } from '../../drafts/planner';
 
 /** Asks for all that the draft leaves open, as far as its caller can answer. */
 async function settleDraft(flow: Flow, drafted: Drafted): Promise<Drafted> {

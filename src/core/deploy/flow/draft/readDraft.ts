@@ -9,16 +9,15 @@ import { refersToStore } from '../../file/references';
 import { appNameOf } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
 import type { FileProposal } from '../../file/proposal';
-import { draftFolder, type Choices, type FolderDraft } from '../../guess/plan/draftFolder';
-import type { Sheet } from '../../guess/plan/sheet';
 import { describeClosedFolder } from '../file/findFile';
 import { readWarnings } from '../file/readWarnings';
 import { compareFile, type ComparedFile } from '../file/proposeFile';
 import { findFirstCopy } from '../file/stagingCopy';
 import type { FolderRequest, ProposedDraft } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
+import type { Choices, FolderDraft, AppDraft } from '../../drafts/planner';
 
-type Sheets = ReadonlyMap<string, Sheet>;
+type Sheets = ReadonlyMap<string, AppDraft>;
 
 export interface Drafted {
   readonly source: FolderSource;
@@ -36,9 +35,9 @@ export interface ComparedDraft extends ProposedDraft {
 }
 
 /** @throws ClusterError invalidInput */
-export async function readDraft({ display, parts }: Flow, source: FolderSource, choices: Choices): Promise<Drafted> {
+export async function readDraft({ display, planner }: Flow, source: FolderSource, choices: Choices): Promise<Drafted> {
   const draft = await display.step('Reading the folder', () =>
-    draftFolder(parts.deps.deployTools.folders, source.folder, { ...choices, dockerfile: source.dockerfile }),
+    planner.draftFolder(source.folder, { ...choices, dockerfile: source.dockerfile }),
   );
   return { source, choices, draft };
 }

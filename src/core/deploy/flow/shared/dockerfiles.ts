@@ -1,7 +1,7 @@
 /** The Dockerfiles that a deploy writes into the user's folder. */
 import { invalidInput } from '../../../model/errors';
 import type { ClusterSnapshot } from '../../../model/cluster/snapshot';
-import { writeDraft, type WrittenDraft } from '../../guess/templates/writeDraft';
+import { writeDraft, type WrittenDraft } from '../../drafts/writeDraft';
 import type { Flow } from './flow';
 
 /** By app. */

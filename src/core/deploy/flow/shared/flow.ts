@@ -8,12 +8,14 @@ import type { Deployed } from '../../release/appDeploy';
 import type { Rollout } from '../../release/rollout';
 import type { DeployCaller } from './caller';
 import type { Deployment } from './deployment';
+import type { Planner } from '../../drafts/planner';
 
 /** The other operations that a deploy calls. */
 export interface DeployAreas {
   readonly ask: SendRequest;
   readonly apps: AppOperations;
   readonly plans: PlanOperations;
+  readonly planner: Planner;
   readonly databases: DatabaseOperations;
   readonly redis: RedisOperations;
 }

@@ -1,0 +1,206 @@
+/** Connects the pages of a site with their API, and names the calls that will not arrive. */
+import path from 'node:path';
+import { findText } from '../../../core/deploy/project/facts/code';
+import { rulesOfProxy, type ProxyRule } from '../read/proxies';
+import { isPrivateApp, inFolder, type App } from './app';
+import { startsDevServer } from './apps';
+import type { Arrangement } from './arrange';
+import { folderOfPart } from './candidates';
+import type { Link } from './link';
+import type { Site } from './site';
+import type { OpenPathDoubt, PathDoubt } from './doubts';
+import { PATH_DOUBTS } from './doubts';
+import { YES, type Remarks } from '../sheet';
+import { capitalize, joinNames } from '../../../core/model/format';
+import { APP_FILE } from '../../../core/model/apps/appFile';
+
+const OF_ORIGIN = /CORS|ORIGIN|FRONT|(?:CLIENT|APP|WEB|SITE|UI|FE)\w{0,20}(?:UR[LI]|HOST)/i;
+/** An option or a header that is set to an address, or to a list that starts with one. */
+const FIXED_ORIGINS = /origins?["']? ?[:=,](?:\[\]string\{|[\s[]){0,40}["']https?:/i;
+const ANY_ORIGIN = /origin[^\]})]{0,300}["']\*["']|\bcors\(\)|origin: true|allow_?all|origin_?(?:regex|func)|:\/\/\*/i;
+
+function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
+  if (doubt !== undefined || way === 'paths') return doubt;
+  return ownsApi ? 'ownApi' : 'noPrefix';
+}
+
+const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
+  'failingProxy',
+  'leftOutProxy',
+  'unsearched',
+  'guarded',
+  'unread',
+  'rendered',
+  'unclearCalls',
+];
+
+/** The pages may need the API, but the plan does not open it. */
+const isHeldBack = (link: Link | undefined): boolean =>
+  link !== undefined && (link.doubt === 'passedOn' || isOpenDoubt(link));
+
+/**
+ * The site as its values see it. If the API is held back, they are those that work once it is opened. But a new server of the pages gets
+ * the API's internal address, because it may be the only caller.
+ */
+function forValues(site: Site, link: Link): Site {
+  if (site.isApiPublic || site.prefixes.length > 0 || !isHeldBack(link)) return site;
+  const isForServer = !site.isStatic;
+  if (link.doubt === 'passedOn') return { ...site, isForServer, prefixes: link.passedOn.map(({ prefix }) => prefix) };
+  if (isForServer) return { ...site, isForServer };
+  return link.way === 'paths' ? { ...site, prefixes: link.prefixes } : { ...site, isApiPublic: true };
+}
+
+export const isOpenDoubt = ({ doubt }: Link): boolean => OPEN_DOUBTS.some((each) => each === doubt);
+
+/** Whether the owner lets browsers call an API that the plan holds back. */
+function mayOpen({ sheet }: App, { way, prefixes }: Link, doubt: PathDoubt): boolean {
+  const paths = joinNames(prefixes, Infinity);
+  const how = way === 'paths' ? `Browsers reach it at ${paths}` : 'It gets an address of its own';
+  const remedy = way === 'paths' ? `send ${paths} to it under "paths"` : 'give it "public": true';
+  const answer = sheet.ask('public', {
+    title: 'May everyone on the internet call the API?',
+    answers: [
+      {
+        label: 'Keep It Private',
+        detail: `${capitalize(PATH_DOUBTS[doubt])}. Only your other apps can call a private API`,
+      },
+      {
+        label: 'Make It Public',
+        detail: `${how}. The API has to check logins itself, because no password or rule of the front end or of a proxy protects it there`,
+      },
+    ],
+    warning: `The API stays private, because ${PATH_DOUBTS[doubt]}. If browsers have to call it and it checks logins itself, ${remedy} in ${APP_FILE}.`,
+  });
+  return answer === YES;
+}
+
+/** Returns the prefixes that are sent. */
+function writePaths({ sheet }: App, api: App, link: Link): readonly string[] {
+  const { key } = api;
+  const toApi = (prefixes: readonly string[]) => ({
+    paths: Object.fromEntries(prefixes.map((prefix) => [prefix, key])),
+  });
+  const doubt = doubtOf(link);
+  const isOpened = doubt !== undefined && isOpenDoubt(link) && mayOpen(api, link, doubt);
+  if (isOpened && link.way !== 'paths') api.sheet.write({ public: undefined });
+  const isPublic = 'Everyone on the internet can call the app behind a path';
+  const isSent = doubt === undefined || (isOpened && link.way === 'paths');
+  if (isSent) sheet.write(toApi(link.prefixes), isPublic);
+  else sheet.offer(toApi(link.prefixes), `This is off, because ${PATH_DOUBTS[doubt]}. ${isPublic}`);
+  const others = link.routes.filter((each) => !link.prefixes.some((prefix) => `${prefix}/`.startsWith(`${each}/`)));
+  for (const route of others)
+    sheet.offer(toApi([route]), `"${key}" has routes here too. Uncomment this line if visitors need them`);
+  if (!isSent) return [];
+
+  if (others.length > 0)
+    sheet.leaveOut(
+      api.build?.place ?? '',
+      `The routes of the API below ${joinNames(others, Infinity)}. Requests for them go to the front end instead. If a link, a login or a webhook needs one of them, add it to the paths that are sent to the API`,
+      { isForPrograms: true },
+    );
+  const hidden = link.prefixes.filter((prefix) => link.pageRoutes.has(prefix));
+  if (hidden.length > 0)
+    sheet.warn(
+      link.source,
+      `A visitor who reloads the page ${hidden.join(' or ')} gets the API's answer instead of the page.`,
+    );
+  return link.prefixes;
+}
+
+function warnOfHostHeader(rules: readonly ProxyRule[], remarks: Remarks): void {
+  for (const { source, host = '', keepsHost } of rules)
+    if (keepsHost === true)
+      remarks.warn(
+        source,
+        `The web server passes the visitor's Host header on to ${host}, so the routers can't tell which app is meant. For nginx, remove the line "proxy_set_header Host". For Caddy, add "header_up Host {upstream_hostport}".`,
+      );
+}
+
+/** `site` is present if the app has its pages. */
+function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undefined, remarks: Remarks): void {
+  const folder = folderOfPart(app, folders.read);
+  if (folder === undefined) return;
+  const { proxies, fixedAddress } = folder.routes;
+  const from = (file: string): string => path.posix.join(folder.name, file);
+  const sent = site?.prefixes ?? [];
+  const isSent = ({ prefix }: ProxyRule): boolean =>
+    site?.isApiPublic === true || sent.some((each) => each.startsWith(prefix));
+  const passedOn = link?.passedOn ?? [];
+  for (const rule of folder.isStatic && !startsDevServer(app) ? proxies : []) {
+    const { prefix, source, isForDevelopment } = rule;
+    if (isSent(rule) || !isForDevelopment || passedOn.some((each) => each.prefix === prefix)) continue;
+    if (site !== undefined && !isHeldBack(link) && (sent.length === 0 || prefix === '/api'))
+      remarks.refuse(
+        from(source),
+        `The pages reach ${prefix || 'their API'} only through the development server's proxy, which does not exist in production. Send those paths to ${site.api}. It gets each path unchanged, so its routes have to include the prefix.`,
+      );
+    else
+      remarks.leaveOut(
+        from(source),
+        `The development server's proxy${prefix && ` for ${prefix}`}, which does not exist in production. To send its calls to another app, set Paths in App Settings`,
+      );
+  }
+  if (site === undefined) return;
+  warnOfHostHeader(
+    passedOn.filter((rule) => !isSent(rule)),
+    remarks,
+  );
+  if (fixedAddress !== undefined)
+    remarks.refuse(
+      from(fixedAddress.source),
+      `The pages call ${fixedAddress.host}, which is not their API in the cluster. Call a path without a host, or take the address from a public value such as VITE_API_URL.`,
+    );
+}
+
+function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
+  const { code } = api.needs;
+  // The pages don't call it, so it is not made public unasked.
+  const [admin] = findText(code, /urls\.py$/, /["']\^?([\w-]{1,50})\/["'], ?admin\.site\.urls/);
+  const prefix = `/${admin?.sign ?? ''}`;
+  if (admin !== undefined && !isApiPublic && !prefixes.includes(prefix))
+    api.sheet.leaveOut(
+      inFolder(api, admin.source),
+      `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths that are sent to the API`,
+    );
+  // At an address of its own, the API has to allow the origin of the pages.
+  const isReadFromValue = api.variables.some(({ name, isRead }) => isRead === true && OF_ORIGIN.test(name));
+  if (!isApiPublic || prefixes.length > 0 || isReadFromValue || findText(code, /./, ANY_ORIGIN).length > 0) return;
+  const [fixed] = findText(code, /\.(?:py|go|[cm]?[jt]s)$/, FIXED_ORIGINS);
+  if (fixed !== undefined)
+    api.sheet.refuse(
+      inFolder(api, fixed.place),
+      'The API allows only the CORS origins that are written in its code, so browsers would block the calls of the pages. Read the origin from a value such as CORS_ORIGIN, which the plan fills in.',
+    );
+}
+
+/** Returns the site as its values see it. */
+export function connectSite(layout: Arrangement, [pages, api]: readonly App[], remarks: Remarks): Site | undefined {
+  const { link } = layout;
+  if (pages === undefined) return undefined;
+  if (link === undefined || api === undefined) {
+    judgeCalls(pages, layout, undefined, remarks);
+    warnOfHostHeader(pages.services.flatMap(rulesOfProxy), remarks);
+    return undefined;
+  }
+  if (api.sheet.isOffered || api.build?.problem !== undefined) {
+    remarks.refuse(
+      api.build?.place ?? '',
+      `The pages would go live without their API, ${api.key}, so their calls to it would fail.`,
+    );
+    return undefined;
+  }
+  const { isStatic, stripped, answers } = link;
+  const prefixes = writePaths(pages, api, link);
+  const site = {
+    pages: pages.key,
+    api: api.key,
+    prefixes,
+    isApiPublic: !isPrivateApp(api),
+    isStatic,
+    stripped,
+    answers,
+  };
+  judgeApi(api, site);
+  judgeCalls(pages, layout, site, remarks);
+  return forValues(site, link);
+}

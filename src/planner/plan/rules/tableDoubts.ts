@@ -1,0 +1,92 @@
+/** What only the owner may decide about the SQL and the scripts that create tables. */
+import path from 'node:path';
+import { hasSampleName } from '../../../core/deploy/sql/includes';
+import { describeUnbound, findUnbound } from '../../../core/deploy/sql/rowSecurity';
+import { isInIgnored, PASSWORD, type SqlFile } from '../../../core/deploy/sql/sqlFile';
+import type { TableFiles } from '../../facts/tableFiles';
+import { YES, type Sheet } from '../sheet';
+import { describeDoubt, type Doubt } from './doubts';
+import type { App } from './app';
+
+const ASKED: readonly Doubt['kind'][] = [
+  'mayReachOtherDatabase',
+  'hasPasswords',
+  'mayHaveAccounts',
+  'isSeed',
+  'isIgnored',
+];
+
+/** The others say why something would not work, so it is offered without a question. */
+export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== undefined && ASKED.includes(doubt.kind);
+
+/** In quotes, and without what may be a password. */
+export const showCommand = (command: string): string =>
+  `"${command
+    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
+    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
+    .replace('$CMD', "the image's command")}"`;
+
+/** Whether a command or a file runs: it has no doubt, or the owner has waved that aside. */
+export function mayRun(
+  sheet: Sheet,
+  subject: string,
+  { name, when, doubt }: { readonly name: string; readonly when: string; readonly doubt: Doubt | undefined },
+): boolean {
+  if (doubt === undefined) return true;
+  const why = describeDoubt(doubt) ?? '';
+  const question = {
+    title: `Run ${name} ${when}?`,
+    answers: [
+      { label: "Don't Run It", detail: 'The database in the cluster stays empty' },
+      { label: 'Run It', detail: `Check it first, because ${why}` },
+    ],
+    warning: `The deploy does not run ${name}, because ${why}. If the app needs it, check it, and then use Run Command in App or Open psql.`,
+  };
+  return isAsked(doubt) && sheet.ask(subject, question) === YES;
+}
+
+export const isIgnored = (file: string, { ignored = [] }: TableFiles): boolean => isInIgnored(file, ignored);
+
+export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt | undefined {
+  const file = names.find((name) => isIgnored(name, all));
+  return file === undefined ? undefined : { kind: 'isIgnored', file };
+}
+
+/** Django's mark for an account that can't log in, as a keyword or a key in code. */
+const UNUSABLE_PASSWORD = /\bpassword['"]?\s*[=:]\s*(?:"!"|'!'|make_password\(None\))(?!\s*[+%.])/g;
+/** The same in an INSERT of one row. */
+const ONE_ROW = /\binsert\s+into\s[^(;]{1,200}\(([^()]*)\)\s*values\s*\(((?:'[^']*'|\(\)|[^'()])*)\)(?!\s*,)/gi;
+
+export const withoutUnusablePasswords = (code: string): string =>
+  code.replaceAll(UNUSABLE_PASSWORD, '').replaceAll(ONE_ROW, (insert, columns: string, row: string) => {
+    const values = row.match(/(?:'[^']*'|[^',])+/g) ?? [];
+    const passwords = columns.split(',').flatMap((name, index) => (PASSWORD.test(name) ? [values[index]] : []));
+    return passwords.length > 0 && passwords.every((value) => value?.trim() === "'!'") ? '' : insert;
+  });
+
+/** An INSERT need not name its columns, so those of its table count. */
+export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
+  const columns = files.flatMap(({ defines }) => defines).map((name) => name.split('.'));
+  const accounts = new Set(columns.flatMap(([table, column = '']) => (PASSWORD.test(column) ? table : [])));
+  const found = files.find(({ hasPasswords, fills }) => hasPasswords || fills.some((table) => accounts.has(table)));
+  return found && { kind: 'hasPasswords', file: found.name };
+}
+
+/** Rows that nothing shows to be harmless. What a function of the project inserts is not followed. */
+export function doubtRowsOfSql(files: readonly SqlFile[]): Doubt | undefined {
+  const inserting = new Set(files.flatMap(({ text, defines }) => (/\binsert\s+into\b/i.test(text) ? defines : [])));
+  const found = files.find(
+    ({ name, hasRows, mayHaveLogins, calls }) =>
+      mayHaveLogins ||
+      calls.some((each) => inserting.has(each)) ||
+      (hasRows && hasSampleName(path.posix.basename(name))),
+  );
+  return doubtPasswords(files) ?? (found && { kind: 'mayHaveAccounts', file: found.name });
+}
+
+/** If the project has a role of its own, the gate asks for consent too. */
+export function judgeRowSecurity({ sheet }: App, { sql }: TableFiles): void {
+  const found = findUnbound(sql);
+  const [source] = found.values();
+  if (source !== undefined) sheet.warn(source, describeUnbound([...found.keys()]));
+}

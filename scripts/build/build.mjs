@@ -304,12 +304,12 @@ export async function buildTests(kind, isSelected = () => true) {
 }
 
 /** Bundles test files into `count` modules, which share no test file. Each loads and compiles the product once for all its tests. */
-export async function buildShards(kind, isSelected, count) {
+export async function buildShards(kind, isSelected, count, name) {
   const files = findTests(kind, isSelected);
   const shards = Array.from({ length: Math.min(count, files.length) }, async (_, shard) => {
     const imports = files.flatMap((file, i) => (i % count === shard ? `import ${JSON.stringify(file)};` : []));
     const contents = ["import { startTests } from './test/unit/shard.mjs';", ...imports, 'startTests();'].join('\n');
-    const outfile = path.join(ROOT, 'dist', 'test', `${kind}-${shard + 1}.mjs`);
+    const outfile = path.join(ROOT, 'dist', 'test', `${name}-${shard + 1}.mjs`);
     await bundle({ ...testModule, stdin: { contents, resolveDir: ROOT }, outfile });
     return { bundle: outfile };
   });

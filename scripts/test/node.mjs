@@ -13,35 +13,40 @@ import { runToEnd } from '../shared/child.mjs';
 import { globSync } from '../shared/files.mjs';
 import { measure } from '../shared/meter.mjs';
 import { addUp, FAILED, inLanes } from './results.mjs';
-import { turnOf } from './suites.mjs';
+import { isOnFakes, turnOf } from './suites.mjs';
 import { ROOT, relativePath } from '../shared/root.mjs';
 
 // Only now are its packages installed.
 const { buildExtension, buildShards, buildTests } = await import('../build/build.mjs');
 
-/** Unit tests also wait for the disk, and the processes end at different times. */
-const UNIT_SHARDS = 4;
+/** How many processes the tests on fakes share. They also wait for the disk, and the processes end at different times. */
+const SHARDS = 4;
 const SHORTCUTS = path.join(ROOT, 'test', 'unit', 'shortcuts.cjs');
 
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
- * `isWanted` selects files by path, `lanes` is how many files run at once; with `isBuilt` the bundles in dist/ are up to date.
+ * `isWanted` selects files by path, `lanes` is how many files run at once; with `isBuilt` the bundles in dist/ are up to date. Runs at the
+ * same time need a `stage` each, which names their bundles.
  */
-export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
-  if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
+export async function runNodeTests(
+  kind,
+  part = '',
+  { isWanted = () => true, isBuilt = false, stage = kind, ...options } = {},
+) {
   options.hasOwnHome = kind === 'unit' || kind === 'integration';
   const isSelected = (name) => relativePath(name).includes(part) && isWanted(name);
-  const tests = await findBundles(kind, isSelected);
+  const tests = await findBundles(kind, isSelected, stage);
   if (tests.length === 0) {
     console.error(`No test file of ${kind} has "${part}" in its path.`);
     return [FAILED];
   }
-  if (kind === 'unit') {
+  if (tests.every(({ source }) => source === undefined)) {
     const flags = process.env.DEIS_TEST_QUICK === '1' ? [`--require=${SHORTCUTS}`] : [];
-    const { seconds, ...counts } = await runBundles(tests, { ...options, flags, lanes: UNIT_SHARDS, isLive: true });
+    const { seconds, ...counts } = await runBundles(tests, { ...options, flags, lanes: SHARDS, isLive: true });
     return [{ ...counts, times: timesInShard(seconds) }];
   }
 
+  if (!isBuilt && kind !== 'base') await buildExtension();
   const { lanes = kind === 'ui' ? 1 : 2 } = options;
   // Each file has a runner of its own, so that a failure outside any test has a file too.
   const results = [];
@@ -75,16 +80,15 @@ const timesInShard = (seconds = {}) =>
     wall,
   }));
 
-async function findBundles(kind, isSelected) {
-  if (kind === 'unit') return await buildShards(kind, isSelected, UNIT_SHARDS);
-  if (kind === 'practice') {
-    const isUnit = (name) => relativePath(name).startsWith('practice/test/unit/');
+/** Returns {source, bundle} of each. A shard has several files, and so no `source`. */
+async function findBundles(kind, isSelected, stage) {
+  if (kind !== 'ui' && kind !== 'cluster') {
+    const isInShard = (name) => isOnFakes(relativePath(name));
     return [
-      ...(await buildShards(kind, (name) => isSelected(name) && isUnit(name), UNIT_SHARDS)),
-      ...(await buildTests(kind, (name) => isSelected(name) && !isUnit(name))),
+      ...(await buildShards(kind, (name) => isSelected(name) && isInShard(name), SHARDS, stage)),
+      ...(await buildTests(kind, (name) => isSelected(name) && !isInShard(name))),
     ];
   }
-  if (kind !== 'ui' && kind !== 'cluster') return await buildTests(kind, isSelected);
   // Tests that drive a window are not bundled.
   const files = globSync(path.join(ROOT, 'test', kind), (name) => name.endsWith('.test.mjs') && isSelected(name));
   const windows = files.map((source) => ({ source, bundle: source }));

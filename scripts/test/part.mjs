@@ -35,7 +35,7 @@ async function check(program, ...args) {
 
 async function runNode(kind) {
   const { runNodeTests } = await import('./node.mjs');
-  return await runNodeTests(kind, selection, { isWanted, lanes, isBuilt: true });
+  return await runNodeTests(kind, selection, { isWanted, lanes, stage, isBuilt: true });
 }
 
 const inWindow = (run) => (findBrowser() === undefined ? skipped(NO_BROWSER) : run());

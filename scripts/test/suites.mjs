@@ -28,13 +28,15 @@ const onNodes = ({ needs = '', ...stage }) => ({
 const RELEASE = {
   quick: [
     quick({ name: 'lint' }),
+    quick({ name: 'simulated', part: 'integration', folder: 'test/integration', files: 'deploys promise' }),
     quick({ name: 'unit', inNpmTest: true, files: 'test/unit' }),
     quick({ name: 'types' }),
     quick({ name: 'host', inNpmTest: true, needs: 'browser', mayRetry: true, files: 'test/host' }),
     quick({ name: 'desktop', inNpmTest: true, part: 'desktop-host' }),
     quick({ name: 'format' }),
     quick({ name: 'compat', part: 'integration', files: 'test/integration/compat' }),
-    quick({ name: 'create', inNpmTest: true, part: 'integration', mayRetry: true, files: 'test/integration/core/create' }),
+    quick({ name: 'create', inNpmTest: true, part: 'integration', mayRetry: true, files: 'test/integration/create' }),
+    quick({ name: 'first-deploy', inNpmTest: true, part: 'integration', files: 'test/integration/firstDeploy' }),
   ],
 
   deis: [
@@ -118,6 +120,12 @@ export const STAGES = Object.entries({ ...RELEASE, ...APART }).flatMap(([suite, 
 
 /** `place` is the file, a folder above it, or its path without the extensions. */
 const isIn = (file, place) => file === place || file.startsWith(`${place}/`) || file.startsWith(`${place}.`);
+
+/** The tests of these folders run on fakes in their own process, so many files can share one, and they need no build. */
+const ON_FAKES = split(`test/unit practice/test/unit
+  test/integration/deploys test/integration/firstDeploy test/integration/promise`);
+
+export const isOnFakes = (file) => ON_FAKES.some((folder) => isIn(file, folder));
 
 function findEntry(file) {
   const entries = STAGES.flatMap((stage) => stage.files.map((place, turn) => ({ stage, place, turn })));

@@ -1,4 +1,4 @@
-/** The second change of an app's tables. `unit/deploys/laterSql` tests the questions of the window. */
+/** The second change of an app's tables. `integration/deploys/laterSql` tests the questions of the window. */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';

@@ -7,8 +7,8 @@ import type { Plan } from '../../../src/ui/tools/folderPlan';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
-import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown, type User } from './computer';
-import { BROKEN, MemoryCluster } from './memoryCluster';
+import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown, type User } from '../deploys/computer';
+import { BROKEN, MemoryCluster } from '../deploys/memoryCluster';
 
 const Dockerfile = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
 const PROJECT = {

@@ -25,7 +25,7 @@ import { healthsOf } from '../../../src/ui/apps/appProcesses';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { Target } from '../../../src/ui/target';
 import { LEFT_TO_CI } from '../../form';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type Shown } from './computer';
 import { API, CODE, fileOf, open, PAGES } from './declaredSite';
 import { DOMAIN, GIT_KEY } from './memoryCluster';

@@ -6,7 +6,7 @@ import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { runReleaseCommand } from '../../../src/agent/apps/containers/oneOff';
 import { readRelease } from '../../../src/agent/cluster/releaseRecord';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
-import { BUILD, UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { BUILD, UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

@@ -8,7 +8,7 @@ import { readState } from '../../../src/agent/cluster/state';
 import { claimApp, savedAppOf } from '../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../src/agent/restore/cluster/endPause';
 import { withConfiguration, withImage } from '../../../src/agent/restore/cluster/finishApp';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { CLUSTER, CONTEXT } from './computer';
 import { LIVE, SANDBOX, staging } from './staging';
 

@@ -16,7 +16,7 @@ import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { changeGitKeyRight } from '../../../src/ui/git/gitKeys';
 import { Target } from '../../../src/ui/target';
 import { linesFor } from '../../terminalLines';
-import { FakeCluster, UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { FakeCluster, UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { deployed, Dockerfile } from './declaredSite';
 import { GIT_KEY } from './memoryCluster';

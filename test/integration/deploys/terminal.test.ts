@@ -14,7 +14,7 @@ import { Group } from '../../../src/agent/limits/groups';
 import { parseCommandLine } from '../../../src/agent/terminal/parse';
 import { MB } from '../../../src/core/model/measures';
 import { formatEnvFile } from '../../../src/core/parse/envFile';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { Computer, textOf, type Files } from './computer';
 import { GIT_KEY, MemoryCluster } from './memoryCluster';
 import { printInLogs } from './printInLogs';

@@ -15,7 +15,7 @@ import { mayCall } from '../../../src/core/model/apps/sites';
 import { VERSION } from '../../../src/protocol';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { Target } from '../../../src/ui/target';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type User } from './computer';
 import { Dockerfile, open } from './declaredSite';
 import { BROKEN, GIT_KEY } from './memoryCluster';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
-import { Computer, context, output } from './window';
+import { Computer, context, output } from '../core/window';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 

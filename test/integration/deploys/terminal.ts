@@ -7,7 +7,7 @@ import { errorEvent } from '../../../src/agent/errors';
 import { GIT_HANDLERS } from '../../../src/agent/git/keys';
 import { runLine } from '../../../src/agent/terminal/session';
 import type { AgentEvent } from '../../../src/protocol';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { GIT_KEY, type MemoryCluster } from './memoryCluster';
 
 export async function openTerminal(cluster: MemoryCluster) {

@@ -25,7 +25,7 @@ import type { AppWarning } from '../../../src/core/model/apps/checks';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { CALLS, STREAMS, VERSION, type AgentEvent } from '../../../src/protocol';
-import { FakeCluster } from '../agent/fakes/fakeCluster';
+import { FakeCluster } from '../../unit/agent/fakes/fakeCluster';
 
 export const GIT_KEY = 'SHA256:key';
 export const DOMAIN = 'example.test';

@@ -9,7 +9,7 @@ import { messageOf } from '../../../src/agent/errors';
 import { MAX_WAITING, waitForTurn } from '../../../src/agent/git/waitForTurn';
 import { SECOND, sleep } from '../../../src/agent/system/timing';
 import { LIMITS } from '../../../src/protocol/rules';
-import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { Computer, CONTEXT, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { LEFT_TO_CI } from '../../form';
-import { compose, Dockerfile } from '../core/deploy/plans';
-import { express, inside, manifest, site, vite } from '../core/deploy/sites';
+import { compose, Dockerfile } from '../../unit/core/deploy/plans';
+import { express, inside, manifest, site, vite } from '../../unit/core/deploy/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

@@ -8,7 +8,7 @@ import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { runSteps } from '../rig/steps.mjs';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
-import { updateUnderRequests } from './agents';
+import { underRequests } from '../setup/underRequests';
 import { buildRelease, needsRelease, VERSION_0_10 } from './builds';
 
 const USER = 'calling-apps';
@@ -54,13 +54,13 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
   await onAll(`docker run -d --name mine ${image}`);
   const before = await onAll('docker ps -q');
 
-  const { visits } = await updateUnderRequests(cluster);
+  // This is Update Agents. Update Nodes would also reboot each node.
+  await underRequests(cluster, (report) => operator.repairs.restore(id, { ...context, report }));
 
   await runSteps(story, {
     calls: {
       title: 'is updated without a new process, and no visit or call fails',
       async run(t) {
-        await visits;
         assert.deepEqual(await onAll('docker ps -q'), before);
         assert.deepEqual(await from('site', call('api.internal')), ['rows']);
         const outcomes = await from('site', call('127.0.0.1:8080/outcomes'));

@@ -64,7 +64,6 @@ const OF_OWN_CERTIFICATE = {
   to: 'anyNode',
   waitsForQuorum: true,
   ability: 'https',
-  needs: [{ version: 10, feature: 'A certificate of your own' }],
   result: v.object({ message: v.string(), warning: v.optional(v.string()) }),
 } as const;
 

@@ -3,7 +3,7 @@
 /** Raise this number with every released change of the agent. */
 export const VERSION = 11;
 /** The floor: every member needs this version, except for `FROZEN`. It stays below `VERSION`, so that a node that is down during an update blocks nothing. */
-export const OLDEST_AGENT = 9;
+export const OLDEST_AGENT = 10;
 /** The oldest extension that the agent serves in full. `status` is served to all. */
 export const OLDEST_CLIENT = 11;
 /** The oldest extension that may send `FROZEN`. Earlier ones would change nodes without regard for the database, Redis or the roster. */

@@ -7,7 +7,6 @@ import { claimDomain, releaseDomain } from '../cluster/domainRecord';
 import { updateStore } from '../cluster/redisRecord';
 import { removeUnusedReleases } from '../cluster/releaseRecord';
 import { readState } from '../cluster/state';
-import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import { removeInstalledOf, removeUnusedInstalled } from '../router/removeInstalled';
 import type { Input } from '../../protocol';
@@ -53,7 +52,6 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
 }
 
 export async function addDomain(agent: Agent, { app, domain }: Input<'addDomain'>): Promise<void> {
-  if (isWildcard(domain)) requireAgents(agent, 10, 'A wildcard');
   const state = await readState();
   const record = state.apps.find(({ name }) => name === app);
   if (record === undefined) throw noSuchApp(app);

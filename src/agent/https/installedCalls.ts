@@ -9,7 +9,6 @@ import { noSuchApp } from '../cluster/appRecord';
 import { installedName, InstalledRecord } from '../cluster/installedRecord';
 import { create, RECORD, update } from '../cluster/recordStore';
 import { readState, type State } from '../cluster/state';
-import { requireAgents } from '../cluster/versions';
 import { installedOf, removeAll, removeUnusedInstalled } from '../router/removeInstalled';
 import { waitForRouters } from '../router/waitForRouters';
 import { readIfPresent } from '../system/files';
@@ -23,8 +22,6 @@ import { idOf, readPem } from './store';
 const ROOTS_FILE = '/etc/ssl/certs/ca-certificates.crt';
 /** Every node reads their records every few seconds. */
 const MAX_OF_APP = 20;
-
-const FEATURE = 'A certificate of your own';
 
 async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
   const name = installedName(record);
@@ -48,9 +45,8 @@ export async function readInstalled(state: State, app: string): Promise<Saved[]>
 }
 
 /** Call it once the app has its domains. An expired certificate comes back too, and so does its alert. Returns notes. */
-export async function restoreInstalled(agent: Agent, app: string, saved: readonly Saved[]): Promise<string[]> {
+export async function restoreInstalled(app: string, saved: readonly Saved[]): Promise<string[]> {
   if (saved.length === 0) return [];
-  requireAgents(agent, 10, FEATURE);
   if (!hasLocalHttps((await readState()).cluster?.domain))
     for (const { record, pem } of saved) await storeInstalled({ ...record, app, id: idOf(pem) }, pem);
   await removeUnusedInstalled(app);
@@ -66,7 +62,6 @@ export async function addCertificate(
   agent: Agent,
   { app, pem: text }: Input<'addCertificate'>,
 ): Promise<Result<'addCertificate'>> {
-  requireAgents(agent, 10, FEATURE);
   const state = await readState();
   const owner = state.apps.find(({ name }) => name === app);
   if (owner === undefined) throw noSuchApp(app);

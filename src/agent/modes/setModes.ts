@@ -5,12 +5,10 @@ import { hasGate, pausesWork, type ChangedModes, type ModeChanges } from '../../
 import { STOP_SECONDS } from '../../core/model/deploys/keptPlan';
 import { joinNames } from '../../core/model/format';
 import type { Input } from '../../protocol';
-import { MODES_NEED } from '../../protocol/apps/modes';
 import { noSuchApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import type { ModesRecord } from '../cluster/modesRecord';
 import { readReported } from '../cluster/peers';
 import { readState, type State } from '../cluster/state';
-import { requireAgents } from '../cluster/versions';
 import { AgentError, hasCode, messageOf } from '../errors';
 import { ownAddresses } from '../git/addresses';
 import { describeJobs } from '../jobs/definitions/describeJobs';
@@ -122,7 +120,6 @@ const warnOfAddresses = (state: State, site: readonly AppRecord[]): string[] => 
 };
 
 export async function setModes(agent: Agent, stream: Stream, { app, ...changes }: Input<'setModes'>) {
-  requireAgents(agent, MODES_NEED.version, MODES_NEED.feature);
   const state = await readState();
   const site = appsOfSite(state, app).flatMap((name) => state.apps.find((each) => each.name === name) ?? []);
   if (site[0]?.name !== app) throw noSuchApp(app);

@@ -135,7 +135,7 @@ export const allHosts = (state: State): string[] => planRoutes(state, []).routes
 /** The primary domain of a paused app still leads to the old cluster, so a redirect would send those who check the app to production. */
 export const settingsForRouters = (app: Pick<AppRecord, 'settings' | 'pause'>): AppSettings => ({
   ...settingsOf(app),
-  // Routers don't use this setting, but it is a part of `routedSettings`, where agents of protocol 9 have this default.
+  // Routers don't use this setting, but it is a part of `routedSettings`, which agents of all versions compare.
   refuseStalePushes: app.settings?.refuseStalePushes ?? false,
   ...(app.pause !== undefined && { primaryDomain: null }),
 });

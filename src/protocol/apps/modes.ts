@@ -20,8 +20,6 @@ export const Modes = v.object({
   maintenance: v.optional(v.object({ since: v.number() })),
 });
 
-export const MODES_NEED = { version: 10, feature: 'A password, paused work or maintenance' } as const;
-
 /** This covers `copyOf` too, which always comes with a pause. */
 const stopsWorkers = ({ areJobsOff, isClosed }: ModeChanges): boolean => areJobsOff === true || isClosed === true;
 
@@ -32,7 +30,7 @@ export const MODE_STREAMS = {
     waitsForQuorum: true,
     ability: 'appSettings',
     changesApp: true,
-    needs: [MODES_NEED, { ...GATE_NEED, when: stopsWorkers }],
+    needs: [{ ...GATE_NEED, when: stopsWorkers }],
     input: v.object({
       app: AppName,
       password: v.optional(v.picklist(['on', 'new', 'off'])),

@@ -32,15 +32,11 @@ function readSettings(args: Arguments): Partial<RedisSettings> {
   };
 }
 
-const WITH_OLD_AGENTS =
-  'While a node has the agent of version 0.9.0, a failover can still lose the last writes. Run Repair Cluster to update the agents.';
-
 function describeOffer({ cluster }: FoundApp, { memoryMb }: Pick<RedisSettings, 'memoryMb'>): string {
   const nodes = cluster.nodes.length;
   return [
     `The app restarts with ${REDIS_VARIABLE}. Each of the ${nodes} nodes keeps a copy in Debian's Valkey. If up to ${failureTolerance(nodes)} of them fail, it answers again within 45 seconds.`,
     'A write is acknowledged once most nodes have it, so a failover loses none. If all nodes lose power, those of the last 2 seconds can be lost. Use it for queues, sessions and caches, and keep records in a database.',
-    ...(cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld) ? [WITH_OLD_AGENTS] : []),
     `It holds up to ${memoryMb} MB, and takes ${reservedMbOf({ memoryMb })} MB from the memory for apps on each node. Redis Settings changes that, or makes it a cache.`,
   ].join('\n\n');
 }

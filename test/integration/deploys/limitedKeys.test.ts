@@ -191,13 +191,10 @@ describe('The limit of a key', () => {
     assert.deepEqual([await apps(), authorizedKeys(await read()).includes(key)], [[], false]);
   });
 
-  it('stays when the key is added again, and needs new agents', async (t) => {
-    const { cluster, add, apps } = await withKey(t);
+  it('stays when the key is added again', async (t) => {
+    const { add, apps } = await withKey(t);
     await add();
     assert.deepEqual(await apps(), [['staging']]);
-    cluster.nodes[2].report = { agentVersion: 9 };
-    await cluster.pass(20);
-    await assert.rejects(add(['shop']), /needs a newer agent on node-3/);
   });
 
   it('comes back also with a backup from before it, and an older agent finds no such key in a backup', async (t) => {

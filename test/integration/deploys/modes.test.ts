@@ -279,7 +279,7 @@ describe('The modes', () => {
     assert.equal(modesOf('shop'), undefined);
   });
 
-  it('come back with a restore, which stops without the new agent, and neither pause ends the other', async (t) => {
+  it('come back with a restore, and neither pause ends the other', async (t) => {
     const { cluster, deis, modesOf, set, setAgents } = await start(t, { isDeployed: false });
     await set({ password: true, jobs: false, maintenance: true, maintenancePage: 'Soon' });
     const before = { ...modesOf('shop'), gateChangedAt: 0 };
@@ -294,9 +294,6 @@ describe('The modes', () => {
         await claimWithPaths(agent, saved, CONTEXT.signal);
       });
 
-    await setAgents(9);
-    await assert.rejects(restore(), /needs a newer agent/);
-    assert.deepEqual(cluster.records, []);
     await setAgents(10);
     await restore();
     assert.deepEqual({ ...modesOf('shop'), gateChangedAt: 0 }, before);

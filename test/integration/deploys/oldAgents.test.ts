@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { findOlderAgents, requireFloor } from '../../../src/agent/cluster/versions';
+import { handleRequest } from '../../../src/agent/daemon/requests';
 import { needOf, OLDEST_AGENT } from '../../../src/protocol';
-import { redisCommands } from '../../../src/ui/redis/commands';
 import { Target } from '../../../src/ui/target';
 import { answering, CLUSTER, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
@@ -45,6 +45,17 @@ describe('An agent below the floor', () => {
     for (const name of ['searchLogs', 'traffic'] as const) assert.equal(needOf(name, {} as never).version, 1);
   });
 
+  it('is never sent what came with protocol 10, and no other agent stores that beside it', async (t) => {
+    const { cluster, setThirdAgent } = await shop(t);
+    await setThirdAgent(9);
+    const requests = ['addGitKey', 'setGitKeyRight', 'addDomain', 'addCertificate', 'setModes'] as const;
+    for (const name of [...requests, 'beginAppRestore', 'restoreRedis'] as const) {
+      assert.equal(needOf(name, {} as never).version, 10);
+      const sent = cluster.onAgent((agent) => handleRequest(agent, {} as never, { name, input: {} }));
+      await assert.rejects(sent, /needs a newer agent on node-3/);
+    }
+  });
+
   it('stops a push', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);
     await setThirdAgent(OLDEST_AGENT - 1);
@@ -61,16 +72,6 @@ describe('An agent below the floor', () => {
 });
 
 describe('An agent at the floor', () => {
-  it('makes Add Redis say that a failover may still lose writes', async (t) => {
-    const { computer } = await shop(t);
-    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
-    const offer = async () =>
-      textOf(await computer.run(redisCommands['deis.redis.add'] ?? assert.fail(), row, answering()));
-    assert.doesNotMatch(await offer(), /Repair Cluster/);
-    computer.core.nodes = [{ name: 'node-3', upkeep: { isAgentOld: true } }];
-    assert.match(await offer(), /can still lose the last writes.*Repair Cluster/);
-  });
-
   it('stops neither a deploy nor a push at another node', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);
     await setThirdAgent(OLDEST_AGENT);

@@ -390,7 +390,7 @@ describe('The commands', () => {
     const { cluster, nodes, stdoutOf, refusalOf } = await shop(t);
     await stdoutOf('config:set', 'A=1');
     const container = { id: 'c', app: 'shop', type: 'web', number: 1, version: 2, state: 'up' };
-    nodes.nodes[0].report = { agentVersion: 9, containers: [container as never] };
+    nodes.nodes[0].report = { agentVersion: 10, containers: [container as never] };
     nodes.nodes[0].writtenData = [{ kind: 'sqlite', path: '/app/shop.db', holdsCode: false }];
     await nodes.pass(20);
     for (const line of ['ps:restart', 'ps:scale web=1', 'rollback v1', 'config:unset A'])

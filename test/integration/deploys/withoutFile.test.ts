@@ -144,7 +144,7 @@ describe('A running app without deis.jsonc', () => {
     assert.deepEqual(settingsOf(cluster.record('shop')).commands, ['jobs: work']);
   });
 
-  it('has a plan that an agent of protocol 9 can read', async (t) => {
+  it('has a plan that an agent of protocol 10 can read', async (t) => {
     const { cluster } = await deployed(t, SITE);
     const flags = v.record(v.string(), v.boolean());
     const apps = v.record(v.string(), v.object({ hashes: v.record(v.string(), v.string()) }));

@@ -99,7 +99,7 @@ async function applyFirstSql(agent: Agent, stream: Stream, { tables, onApplied }
     stream.send({ event: 'output', text });
   const added = left.map(({ file }) => file);
   describeIncluded(texts, (file) => dismiss.includes(file)).forEach(warn);
-  describeOpen(tables, { added, unknown: [] }).forEach(warn);
+  describeOpen(tables, { added, unknown: [], earlier: [] }).forEach(warn);
   describeLeftOut(tables.notes?.filter(({ file }) => !dismiss.includes(file))).forEach(warn);
 }
 

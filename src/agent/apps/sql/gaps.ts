@@ -84,7 +84,7 @@ function compare({ tables, app }: Judged, lines: readonly string[]) {
   const accepted = acceptedOf(lines);
   const open = findOpenFiles(lines, files, app.tableHashes);
   const stepNames = new Set(offerSql(tables, open).steps);
-  const lacking = new Set([...open.added.filter((file) => open.earlier?.includes(file) !== true), ...open.unknown]);
+  const lacking = new Set([...open.added.filter((file) => !open.earlier.includes(file)), ...open.unknown]);
 
   function hasChanged(each: SqlFileHash): boolean {
     const before = entries.get(each.file) ?? released.find(({ file }) => file === each.file);

@@ -189,7 +189,7 @@ export async function readTables(
   // The app may apply its SQL itself, so it is only named if the database stays empty. Rows may be why the user has left it out.
   if (entries.length === 0) {
     const needed = unlisted.flatMap(({ file: { name, kind, hasRows }, note: { entry } }) =>
-      kind === 'tables' && !hasRows && entry !== undefined ? { file: name, entry, isNeeded: true } : [],
+      kind === 'tables' && !hasRows && entry !== undefined ? { file: name, entry } : [],
     );
     const notes = await narrowEntries(project, needed, settled);
     return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
@@ -211,7 +211,7 @@ export async function readTables(
   const codeHashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfCode(text)]));
   const withPasswords = findPasswordWriters(read);
   function noteOn(each: SqlFile): SqlNote[] {
-    if (samples.includes(each)) return [{ file: each.name, doubt: 'unlisted', isNeeded: true }];
+    if (samples.includes(each)) return [{ file: each.name, doubt: 'unlisted' }];
     if (undoing.has(each.name)) return [{ file: each.name, doubt: 'mayUndo' }];
     return withPasswords.has(each.name) ? [{ file: each.name, doubt: 'mayBeScript' }] : [];
   }

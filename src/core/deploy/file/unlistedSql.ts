@@ -87,7 +87,7 @@ export async function findUnlistedSql(
     const isChange = (hasMigrationName(file) || kind === 'changes') && !undoing.has(name) && !isSampleData(file);
     const mayBelong = doubt === 'unlisted' && !hasPasswords && (isSchema || isChange);
     const entry = mayBelong ? (migrationFolderOf(name) ?? name) : undefined;
-    return { file: name, doubt, entry, isNeeded: true };
+    return { file: name, doubt, entry };
   }
   return all
     .filter((file) => !covered.has(file.name) && !file.isDownward && !hasOnlyQueries(file))

@@ -58,7 +58,7 @@ function findHeld(tables: Tables, lacking: readonly string[], undecided: readonl
 }
 
 /** Only a user decides about the files that were open before, or that may have run. */
-function listSteps(tables: Tables, { added, unknown, earlier = [] }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
+function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
   const old = new Set(earlier);
   const lacking = added.filter((file) => !old.has(file));
   const doubts = findDoubts(tables, lacking);

@@ -60,8 +60,7 @@ export interface FileRecord {
 }
 
 /**
- * It stands in `undecided`, because agents of protocol 9 drop a field that they don't know. As the id of a command, it leaves with the next
- * file, and returns with a rollback.
+ * It stands in `undecided`. As the id of a command, it leaves with the next file, and returns with a rollback.
  */
 export const DRAFT_MARK = fieldId('command', '(draft)');
 

@@ -54,7 +54,7 @@ export interface RestoreReview {
   readonly notes: readonly string[];
   /** Those of the notes that the user must see before the switch. Absent at an old agent. */
   readonly wontWork?: readonly string[] | undefined;
-  /** The SQL files of the running release that the data has not got. An agent of protocol 9 does not look. */
+  /** The SQL files of the running release that the data has not got. */
   readonly lackingSql?: readonly string[] | undefined;
   /** What the user must agree to before the switch. Absent at an old agent. */
   readonly refusals?: readonly Refusal[] | undefined;

@@ -24,8 +24,6 @@ export interface KeptPlan {
   readonly isFromFile: boolean;
   /** It was guessed from a Compose file. */
   readonly usesCompose: boolean;
-  /** A version up to 0.9.0 has created tables from SQL files that it has guessed. */
-  readonly hasGuessedSql?: boolean;
   /** The folder's own app, whose record has the plan. */
   readonly app: string;
   /** The subfolders or services that were chosen as the folder's own app and its API. */

@@ -1,4 +1,4 @@
-/** The form in which clusters store a plan. An agent of protocol 9 can't read an app's record if that lacks one of these fields. */
+/** The form in which clusters store a plan. An agent of protocol 10 can't read an app's record if that lacks one of these fields. */
 import type { KeptPlan, PlannedApp } from './keptPlan';
 
 export interface StoredApp extends PlannedApp {
@@ -18,8 +18,6 @@ export interface StoredPlan extends Pick<KeptPlan, 'app' | 'usesCompose' | 'show
 const FILE_VERSION = 2;
 /** The chosen folders follow it, with commas between them. */
 const FOLDERS_MARK = 'folders:';
-/** The id of the line for a SQL file, or for a folder of them. */
-const SQL_LINE = /\/tables\/(?:.*sql|[^.]*)$/i;
 
 export function fromStoredPlan({ version = 1, app, usesCompose, parts, apps, shown }: StoredPlan): KeptPlan {
   const folders = Object.keys(parts).find((id) => id.startsWith(FOLDERS_MARK));
@@ -28,7 +26,6 @@ export function fromStoredPlan({ version = 1, app, usesCompose, parts, apps, sho
     apps,
     usesCompose,
     isFromFile: version >= FILE_VERSION,
-    ...(Object.entries(parts).some(([id, isApplied]) => isApplied && SQL_LINE.test(id)) && { hasGuessedSql: true }),
     ...(folders !== undefined && { folders: folders.slice(FOLDERS_MARK.length).split(',').filter(Boolean) }),
     shown: shown.filter((name) => Object.hasOwn(apps, name)),
   };

@@ -21,8 +21,6 @@ export interface SqlNote {
   readonly doubt?: SqlDoubt | undefined;
   /** What `sql` in deis.jsonc needs in order to cover the file. */
   readonly entry?: string | undefined;
-  /** An agent of protocol 9 leaves only such a file open when it creates the tables. */
-  readonly isNeeded?: boolean | undefined;
 }
 
 export interface Tables {
@@ -56,8 +54,8 @@ export interface SqlFileHash {
 export interface OpenSqlFiles {
   readonly added: string[];
   readonly unknown: string[];
-  /** Those of `added` that a release of version 0.9.0 or before has left open. An agent of protocol 9 can't tell. */
-  readonly earlier?: string[] | undefined;
+  /** Those of `added` that a release of version 0.9.0 or before has left open. */
+  readonly earlier: string[];
   readonly isEmpty?: boolean | undefined;
 }
 

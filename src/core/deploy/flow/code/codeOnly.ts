@@ -45,10 +45,6 @@ interface Code {
 const describeUnrecorded = (app: string, build: Origin): string =>
   `The cluster has not recorded what ${app} is built from, and its Compose file builds ${describeOrigin(build)}. Run Write ${APP_FILE}, and check the build there.`;
 
-/** An agent of protocol 9 does not tell whether an app has SQL files, but its plan may. */
-const hasGuessedSql = (kept: KeptPlan | undefined, hasDatabase: boolean): boolean =>
-  kept?.hasGuessedSql === true && hasDatabase;
-
 /** Undefined unless the app has a release. It changes nothing. */
 async function readCode(flow: Flow, request: FolderRequest, app: string): Promise<Code | undefined> {
   const { cluster, isFile = false } = request;
@@ -82,7 +78,7 @@ async function readCode(flow: Flow, request: FolderRequest, app: string): Promis
       change === undefined
         ? await findRecordedBuild(flow, source, { app: name, live, planned: plannedApp(kept, name) })
         : { source: named, top: source.folder };
-    const { record, hasSqlFiles = hasGuessedSql(kept, live.databases.length > 0) } = live;
+    const { record, hasSqlFiles = false } = live;
     const left = await readWithoutFile(folders, found.top, { app: name, kept, record, hasSqlFiles });
     apps.push({ ...found, app: name, tables: left.tables });
     for (const text of left.unapplied) unapplied.add(text);
@@ -158,8 +154,7 @@ export async function fromSource(flow: Flow, request: SourceRequest): Promise<De
   const { plan: kept, ...live } = await flow.display.step(`Reading the plan of ${app}`, (context) =>
     flow.plans.read(cluster.id, app, context),
   );
-  const hasDatabase = cluster.database?.databases.some((each) => each.app === app) === true;
-  const { record, origin, image = '', hasSqlFiles = hasGuessedSql(kept, hasDatabase) } = live;
+  const { record, origin, image = '', hasSqlFiles = false } = live;
   if (image === '' || (await hasAppFile(flow, source))) return asGiven(request);
   const top = topOf(source.folder, origin?.place) ?? source.folder;
   const { tables, unapplied } = await readWithoutFile(folders, top, { app, kept, record, hasSqlFiles });

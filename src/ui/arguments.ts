@@ -1,10 +1,51 @@
 import path from 'node:path';
+import * as v from 'valibot';
 import { invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
 import { consentOf, DISMISS_OPTION, optionsOf, type Consent } from '../core/model/gate';
 
 /** Every command accepts them, because many change an app or take nodes down on the way. */
 const OF_CONSENT = [...optionsOf('api'), DISMISS_OPTION];
+
+type Schema<Output> = v.GenericSchema<unknown, Output>;
+
+// The message of an argument's schema ends the sentence "… must be". These are functions, so that the tree's bundle leaves Valibot out.
+const text = (): Schema<string> => v.message(v.pipe(v.string(), v.regex(/\S/)), 'a non-empty string');
+
+const flag = (): Schema<boolean> => v.boolean('true or false');
+
+const integer = (min: number, max: number): Schema<number> =>
+  v.message(v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max)), `an integer from ${min} to ${max}`);
+
+const oneOf = <T extends string>(allowed: readonly T[]): Schema<T> =>
+  v.picklist(allowed, `one of ${allowed.join(', ')}`);
+
+const absolutePath = (): Schema<string> =>
+  v.pipe(
+    text(),
+    v.check((value) => path.isAbsolute(value), 'an absolute path'),
+  );
+
+/** Valibot's objects would accept a list, and leave out a key such as "constructor". */
+export const anyObject = (): Schema<object> =>
+  v.custom<object>((value) => typeof value === 'object' && value !== null && !Array.isArray(value));
+
+/** An object that has at least one key. */
+export const objectOf = <T>(item: Schema<T>): Schema<Record<string, T>> =>
+  v.pipe(
+    anyObject(),
+    v.transform((value): unknown => Object.entries(value)),
+    v.array(v.tuple([v.string(), item])),
+    v.nonEmpty(),
+    v.transform((entries) => Object.fromEntries(entries)),
+  );
+
+/** `describe` makes a sentence of the schema's message. @throws ClusterError invalidInput */
+export function parse<T>(schema: Schema<T>, value: unknown, describe = (message: string) => message): T {
+  const result = v.safeParse(schema, value, { abortEarly: true });
+  if (result.success) return result.output;
+  throw invalidInput(describe(result.issues[0].message));
+}
 
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
@@ -34,61 +75,48 @@ export class Arguments {
     return this.values[name];
   }
 
-  string(name: string, fallback?: string): string {
-    const value = this.values[name] ?? fallback;
-    if (typeof value !== 'string' || value.trim() === '') {
-      throw invalidInput(`"${name}" must be a non-empty string${this.#describeActual(value)}.`);
-    }
-    return value;
+  /** The fallback also takes the place of null. */
+  read<T>(name: string, schema: Schema<T>, fallback?: T): T {
+    const value = fallback === undefined ? this.values[name] : (this.values[name] ?? fallback);
+    return parse(schema, value, (expected) => `"${name}" must be ${expected}${describeActual(value)}.`);
   }
 
   /** The error leaves out the value, because errors are logged. */
+  readSecret<T>(name: string, schema: Schema<T>): T {
+    return parse(schema, this.values[name], (expected) => `"${name}" must be ${expected}.`);
+  }
+
+  /** Checks which arguments come together. The schema's messages are whole sentences. */
+  check(schema: v.GenericSchema): void {
+    parse(schema, this.values);
+  }
+
+  string(name: string, fallback?: string): string {
+    return this.read(name, text(), fallback);
+  }
+
   secret(name: string): string {
-    const value = this.values[name];
-    if (typeof value !== 'string' || value === '') throw invalidInput(`"${name}" must be a non-empty string.`);
-    return value;
+    return this.readSecret(name, v.message(v.pipe(v.string(), v.nonEmpty()), 'a non-empty string'));
   }
 
   strings(name: string): string[] {
-    const value = this.values[name];
-    if (!Array.isArray(value) || !value.every((each) => typeof each === 'string')) {
-      throw invalidInput(`"${name}" must be a list of strings${this.#describeActual(value)}.`);
-    }
-    return value;
+    return this.read(name, v.message(v.array(v.string()), 'a list of strings'));
   }
 
   absolutePath(name: string): string {
-    const value = this.string(name);
-    if (!path.isAbsolute(value))
-      throw invalidInput(`"${name}" must be an absolute path${this.#describeActual(value)}.`);
-    return value;
+    return this.read(name, absolutePath());
   }
 
-  integer(name: string, limits: { min: number; max: number; fallback: number }): number {
-    const value = this.values[name] ?? limits.fallback;
-    if (typeof value !== 'number' || !Number.isInteger(value) || value < limits.min || value > limits.max) {
-      throw invalidInput(
-        `"${name}" must be an integer from ${limits.min} to ${limits.max}${this.#describeActual(value)}.`,
-      );
-    }
-    return value;
+  integer(name: string, { min, max, fallback }: { min: number; max: number; fallback: number }): number {
+    return this.read(name, integer(min, max), fallback);
   }
 
   boolean(name: string, fallback: boolean): boolean {
-    const value = this.values[name] ?? fallback;
-    if (typeof value !== 'boolean') {
-      throw invalidInput(`"${name}" must be true or false${this.#describeActual(value)}.`);
-    }
-    return value;
+    return this.read(name, flag(), fallback);
   }
 
   oneOf<T extends string>(name: string, allowed: readonly T[], fallback: T): T {
-    const value = this.values[name] ?? fallback;
-    const found = allowed.find((each) => each === value);
-    if (found === undefined) {
-      throw invalidInput(`"${name}" must be one of ${allowed.join(', ')}${this.#describeActual(value)}.`);
-    }
-    return found;
+    return this.read(name, oneOf(allowed), fallback);
   }
 
   /** Required for commands that cost money or delete something. */
@@ -107,15 +135,12 @@ export class Arguments {
     };
     return consentOf('api', has, dismiss);
   }
-
-  #describeActual(value: unknown): string {
-    return value === undefined ? ', but is missing' : `, not ${JSON.stringify(value)}`;
-  }
 }
 
+const describeActual = (value: unknown): string =>
+  value === undefined ? ', but is missing' : `, not ${JSON.stringify(value)}`;
+
 export function readArguments(value: unknown): Arguments {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw invalidInput(`The argument of a command must be an object, not ${JSON.stringify(value)}.`);
-  }
-  return new Arguments({ ...value });
+  const describe = (): string => `The argument of a command must be an object, not ${JSON.stringify(value)}.`;
+  return new Arguments({ ...parse(anyObject(), value, describe) });
 }

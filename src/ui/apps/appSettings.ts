@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { AppPath } from '../../core/model/apps/appPaths';
 import { withoutWildcards } from '../../core/model/apps/wildcards';
 import type { AppDetails } from '../../core/model/cluster/apps';
@@ -11,7 +12,7 @@ import {
 } from '../../core/model/apps/appSettings';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { Arguments } from '../arguments';
+import { anyObject, Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import { openWarning } from '../checks/showWarning';
 import { applyCertificateArgument, askForOwnCertificate, ownCertificateItem } from '../https/ownCertificate';
@@ -153,10 +154,9 @@ async function read({ core, cluster, app }: FoundApp): Promise<
   return { app, settings, domains, certificates, hosts, configNames, modes, callers, listOtherApps, readPublicPaths };
 }
 
-function readPaths(list: unknown): AppPath[] {
-  if (!Array.isArray(list) || !list.every((each) => typeof each === 'object'))
-    throw invalidInput('"paths" must be a list such as [{ "prefix": "/api", "app": "shop-api" }].');
-  return list.map((each: object) => {
+function readPaths(args: Arguments): AppPath[] {
+  const list = v.message(v.array(anyObject()), 'a list such as [{ "prefix": "/api", "app": "shop-api" }]');
+  return args.read('paths', list).map((each) => {
     const path = new Arguments({ ...each }).allow('prefix', 'app', 'strip');
     return {
       prefix: path.string('prefix'),
@@ -179,7 +179,7 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     isPrivate: (name) => args.boolean(name, false),
     commands: (name) => args.strings(name),
     internalName: (name) => args.string(name),
-    paths: (name) => readPaths(args.value(name)),
+    paths: () => readPaths(args),
   };
   const names = (Object.keys(readers) as SettingName[]).filter((name) => args.has(name));
   const changes = Object.fromEntries(

@@ -1,6 +1,6 @@
+import * as v from 'valibot';
 import { MAX_PROCESSES, processCountProblem } from '../../core/model/apps/appRules';
-import { invalidInput } from '../../core/model/errors';
-import type { Arguments } from '../arguments';
+import { objectOf, type Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import { choose, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -22,13 +22,8 @@ export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, asyn
 });
 
 export function readProcesses(args: Arguments): Record<string, number> {
-  const value = args.allow('cluster', 'app', 'processes').value('processes');
-  const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
-  const numbers = entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number');
-  if (numbers.length === 0 || numbers.length < entries.length) {
-    throw invalidInput('"processes" must be an object with a number for each type, such as { "web": 2 }.');
-  }
-  return Object.fromEntries(numbers);
+  const schema = v.message(objectOf(v.number()), 'an object with a number for each type, such as { "web": 2 }');
+  return args.allow('cluster', 'app', 'processes').read('processes', schema);
 }
 
 async function askForProcesses(

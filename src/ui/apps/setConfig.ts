@@ -1,6 +1,6 @@
+import * as v from 'valibot';
 import type { AppRules } from '../../core/model/apps/appRules';
-import { invalidInput } from '../../core/model/errors';
-import type { Arguments } from '../arguments';
+import { objectOf, type Arguments } from '../arguments';
 import type { Command } from '../calls/services';
 import { choose, chooseOrAdd, confirm } from '../dialogs';
 import { withProgress } from '../progress';
@@ -28,15 +28,11 @@ export const setConfig: Command = async (services, call) => {
 };
 
 export function readValues(args: Arguments): Values {
-  const value = args.allow('cluster', 'app', 'values', SKIP_ARGUMENT).value('values');
-  const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
-  const texts = entries.filter((entry): entry is [string, string | null] => typeof (entry[1] ?? '') === 'string');
-  if (texts.length === 0 || texts.length < entries.length) {
-    throw invalidInput(
-      '"values" must be an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a value.',
-    );
-  }
-  return Object.fromEntries(texts);
+  const value = v.custom<string | null>((each) => v.is(v.nullish(v.string()), each));
+  const expected = 'an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a value';
+  return args
+    .allow('cluster', 'app', 'values', SKIP_ARGUMENT)
+    .readSecret('values', v.message(objectOf(value), expected));
 }
 
 async function askForValues({ core, cluster, app }: FoundApp, given?: string): Promise<Values | undefined> {

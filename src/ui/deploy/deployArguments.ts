@@ -1,13 +1,56 @@
 import path from 'node:path';
+import * as v from 'valibot';
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
 import { SQL_ORDERS, type SqlOrder } from '../../core/model/deploys/tables';
-import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
+import type { DeploySource } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { MAX_PORT } from '../../core/model/network';
 
 const SOURCES = ['folder', 'image', 'sample'] as const;
+/** These say how a folder is built, in place of its deis.jsonc. */
+const HOW = ['way', 'changes', 'port', 'context', 'dockerfile'];
+const OTHERS = ['login', 'plan', 'subfolders', 'sql', 'dropEnvFile', 'force'];
+
+type Given = Readonly<Record<string, unknown>>;
+
+const isSource = (value: unknown): boolean => value !== undefined && value !== false;
+
+const onlyWith = (name: string, other: string) =>
+  v.check(
+    (given: Given) => given[name] === undefined || isSource(given[other]),
+    `"${name}" can only be used with "${other}".`,
+  );
+
+const Combination = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.check(
+    (given) => given['subfolders'] === undefined || given['plan'] === true,
+    '"subfolders" can only be used with "plan".',
+  ),
+  v.check(
+    (given) => SOURCES.filter((name) => isSource(given[name])).length === 1,
+    'Pass exactly one of "folder", "image" and "sample".',
+  ),
+  v.check(
+    (given) => given['plan'] !== true || (isSource(given['folder']) && HOW.every((name) => given[name] === undefined)),
+    '"plan" can only be used with "folder", and without "way", "changes", "port", "context" and "dockerfile".',
+  ),
+  onlyWith('context', 'folder'),
+  onlyWith('dockerfile', 'folder'),
+  onlyWith('login', 'image'),
+);
+
+const Login = v.message(
+  v.object({ username: v.string(), password: v.string() }),
+  'an object with the strings "username" and "password"',
+);
+
+const DockerfileName = v.message(
+  v.pipe(v.string(), v.regex(/^(?=\s*\S)[^/\\]{1,255}$/)),
+  'the name of a file in "folder", such as "Dockerfile.production"',
+);
 
 export interface DeployArguments {
   readonly app: string;
@@ -26,42 +69,16 @@ export const isSample = (services: Services, source: DeploySource): boolean =>
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow(
-    'cluster',
-    'app',
-    ...SOURCES,
-    'way',
-    'changes',
-    'port',
-    'login',
-    'context',
-    'dockerfile',
-    'plan',
-    'subfolders',
-    'sql',
-    'dropEnvFile',
-    'force',
-  );
-  if (args.has('subfolders') && !args.boolean('plan', false))
-    throw invalidInput('"subfolders" can only be used with "plan".');
+  const isPlanned = args.allow('cluster', 'app', ...SOURCES, ...HOW, ...OTHERS).boolean('plan', false);
   const app = args.string('app');
-  const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
-  if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
-  const [kind] = given;
-  const saysHow = ['way', 'changes', 'port', 'context', 'dockerfile'].some((name) => args.has(name));
-  if (args.boolean('plan', false) && (kind !== 'folder' || saysHow))
-    throw invalidInput(
-      '"plan" can only be used with "folder", and without "way", "changes", "port", "context" and "dockerfile".',
-    );
+  args.check(Combination);
+  const kind = SOURCES.find((name) => isSource(args.value(name)));
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
-  for (const name of ['context', 'dockerfile'])
-    if (args.has(name) && kind !== 'folder') throw invalidInput(`"${name}" can only be used with "folder".`);
   if (kind === 'image') {
     const image = args.string('image');
-    const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
+    const login = args.has('login') ? { login: args.readSecret('login', Login) } : {};
     return { app, source: () => Promise.resolve({ kind: 'image', image, ...port, ...login }) };
   }
-  if (args.has('login')) throw invalidInput('"login" can only be used with "image".');
   if (kind === 'sample') {
     args.boolean('sample', false);
     return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
@@ -69,12 +86,12 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   const folder = args.absolutePath('folder');
   const way = args.has('way') ? args.oneOf('way', ['docker', 'git'], 'docker') : undefined;
   const context = args.has('context') ? { context: args.absolutePath('context') } : {};
-  const named = args.has('dockerfile') ? { dockerfile: readDockerfile(args) } : {};
+  const named = args.has('dockerfile') ? { dockerfile: args.read('dockerfile', DockerfileName) } : {};
   const withChanges = args.boolean('changes', true);
   return {
     app,
-    ...(args.boolean('plan', false) && { planned: folder }),
-    ...(!saysHow && { wholeFolder: folder }),
+    ...(isPlanned && { planned: folder }),
+    ...(!HOW.some((name) => args.has(name)) && { wholeFolder: folder }),
     async source() {
       const { deploys } = await services.operator.get();
       const isDocker =
@@ -91,18 +108,6 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
 
 export const readSqlOrder = (args: Arguments): SqlOrder | undefined =>
   args.has('sql') ? args.oneOf('sql', SQL_ORDERS, 'skip') : undefined;
-
-function readDockerfile(args: Arguments): string {
-  const name = args.string('dockerfile');
-  if (/^[^/\\]{1,255}$/.test(name)) return name;
-  throw invalidInput('"dockerfile" must be the name of a file in "folder", such as "Dockerfile.production".');
-}
-
-function readLogin(value: unknown): RegistryLogin {
-  const { username, password }: Partial<Record<string, unknown>> = typeof value === 'object' ? { ...value } : {};
-  if (typeof username === 'string' && typeof password === 'string') return { username, password };
-  throw invalidInput('"login" must be an object with the strings "username" and "password".');
-}
 
 /** A repository may name programs that git runs. @throws ClusterError invalidInput */
 export function requireTrust(): void {

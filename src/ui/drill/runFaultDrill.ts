@@ -1,4 +1,5 @@
 import os from 'node:os';
+import * as v from 'valibot';
 import * as vscode from 'vscode';
 import type { DrillReport } from '../../core/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
@@ -59,10 +60,7 @@ const isCancelledDrill = (error: unknown): error is ClusterError =>
 
 function readRequest(args: Arguments): DrillRequest {
   args.allow('cluster', 'app', 'nodes', 'allowDegraded', 'confirmed').confirmed('Powering off nodes for a fault drill');
-  const nodes = args.value('nodes');
-  if (nodes !== undefined && !(Array.isArray(nodes) && nodes.every((name) => typeof name === 'string'))) {
-    throw invalidInput('"nodes" must be a list of one or two node names.');
-  }
+  const nodes = args.read('nodes', v.message(v.optional(v.array(v.string())), 'a list of one or two node names'));
   return {
     allowDegraded: args.boolean('allowDegraded', false),
     ...(args.has('app') ? { app: args.string('app') } : {}),

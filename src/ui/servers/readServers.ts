@@ -1,10 +1,11 @@
+import * as v from 'valibot';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/machines/serverLogin';
 import { parseServerName, type NamedServer } from '../../core/model/machines/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers } from '../../core/ports/servers';
 import type { Purpose } from '../../core/servers/serverOperations';
-import { Arguments } from '../arguments';
+import { anyObject, Arguments, parse } from '../arguments';
 import { withProgress } from '../progress';
 import { MAX_PORT } from '../../core/model/network';
 
@@ -20,13 +21,9 @@ export interface GivenServers {
 
 /** Reads servers from a program's arguments. Connects to nothing. */
 export function readServers(args: Arguments, values: readonly unknown[]): GivenServers {
-  const listed = args.value('fingerprints');
-  const given = listed === undefined ? [] : listed;
-  const passphrase = args.value('passphrase');
-  if (!Array.isArray(given) || given.length > MAX_FINGERPRINTS) {
-    throw invalidInput(`"fingerprints" must be a list of at most ${MAX_FINGERPRINTS} strings.`);
-  }
-  if (passphrase !== undefined && typeof passphrase !== 'string') throw invalidInput('"passphrase" must be a string.');
+  const list = v.optional(v.pipe(v.array(v.unknown()), v.maxLength(MAX_FINGERPRINTS)), []);
+  const given = args.readSecret('fingerprints', v.message(list, `a list of at most ${MAX_FINGERPRINTS} strings`));
+  const passphrase = args.readSecret('passphrase', v.optional(v.string('a string')));
   return {
     servers: values.map(readNamed),
     answers: {
@@ -37,10 +34,8 @@ export function readServers(args: Arguments, values: readonly unknown[]): GivenS
 }
 
 function readNamed(value: unknown): NamedServer {
-  const fields = typeof value === 'string' ? { host: value } : value;
-  if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
-    throw invalidInput(`A server must be a string or an object with "host", not ${JSON.stringify(value)}.`);
-  }
+  const describe = (): string => `A server must be a string or an object with "host", not ${JSON.stringify(value)}.`;
+  const fields = typeof value === 'string' ? { host: value } : parse(anyObject(), value, describe);
   const args = new Arguments({ ...fields }).allow('host', 'user', 'port', 'keyFile', 'jump');
   parseServerName(args.string('host'));
   return {

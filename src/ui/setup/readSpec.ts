@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { GUIDE_NODES, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { parseDomain } from '../../core/model/apps/domain';
 import { invalidInput } from '../../core/model/errors';
@@ -89,10 +90,9 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
 }
 
 function readServerList(args: Arguments): GivenServers {
-  const list = args.value('servers');
-  if (!Array.isArray(list) || list.length < MIN_NODES || list.length > MAX_NODES) {
-    throw invalidInput(`"servers" must be a list of ${MIN_NODES} to ${MAX_NODES} servers, such as "root@203.0.113.7".`);
-  }
+  const schema = v.pipe(v.array(v.unknown()), v.minLength(MIN_NODES), v.maxLength(MAX_NODES));
+  const expected = `a list of ${MIN_NODES} to ${MAX_NODES} servers, such as "root@203.0.113.7"`;
+  const list = args.readSecret('servers', v.message(schema, expected));
   if (readDns(args) === 'managed')
     throw invalidInput('On your own servers, "dns" must be own: you create the records.');
   return readServers(args, list);

@@ -11,6 +11,7 @@ import type { CreateEngine } from '../../../src/core/operator';
 const MARKS = {
   ssh2: 'diffie-hellman-group-exchange-sha256',
   'digitalocean-js': 'createLoadBalancer',
+  valibot: 'abortPipeEarly',
   axios: 'ERR_BAD_OPTION_VALUE',
 };
 
@@ -20,7 +21,7 @@ function librariesIn(bundle: string): string[] {
 }
 
 describe('the bundles that are shipped', () => {
-  it('Activation loads neither ssh2 nor the API client', () => {
+  it('Activation loads no library', () => {
     assert.deepEqual(librariesIn('dist/extension.js'), []);
     assert.deepEqual(librariesIn('dist/engine.js'), Object.keys(MARKS));
   });

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { Redactor, rememberSecret } from './core/model/machines/redact';
+import { Redactor, rememberSecret } from './core/hiding/redact';
 import type { Log, SecretStore } from './core/ports/host';
 import type { Services } from './ui/calls/services';
 import { LazyOperator } from './ui/lazyOperator';

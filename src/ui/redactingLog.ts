@@ -1,4 +1,4 @@
-import type { Redactor } from '../core/model/machines/redact';
+import type { Redactor } from '../core/hiding/redact';
 import type { Log } from '../core/ports/host';
 
 /** Wraps a log. Secrets are removed from messages and from all causes of an error. */

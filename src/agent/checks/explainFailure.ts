@@ -14,7 +14,7 @@ import type { AppRecord } from '../cluster/appRecord';
 import { readTroubles } from '../cluster/peers';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
-import { hideTokens, isToken } from '../router/hideTokens';
+import { hideTokens, isToken } from '../../core/hiding/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
 import { factsOf } from '../apps/values/appFacts';
 import { nameRequest } from './failingPaths';

@@ -2,7 +2,7 @@
 import { HOUR } from '../../core/model/measures';
 import { MAX_SUBJECT } from '../../protocol/checks';
 import type { GoodAnswers } from '../router/goodAnswers';
-import { hideTokens } from '../router/hideTokens';
+import { hideTokens } from '../../core/hiding/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
 
 /** So many failures in a row are enough for any path. */

@@ -1,6 +1,6 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
-import { unescape } from 'node:querystring';
+import { buildHider, proxyHider } from '../../core/hiding/hideInBuild';
 import { resolvePublicValues } from '../../core/deploy/source/publicValues';
 import { findUses, namesOf, namesWithDefault, secretsOf } from '../../core/deploy/dockerfile/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/apps/buildValues';
@@ -40,8 +40,6 @@ const RESERVED =
   /^(?:PATH|HOME|TMPDIR|GODEBUG|(?:LD|BUILDX|BUILDKIT)_\w+|DOCKER_(?:HOST|CONTEXT|CONFIG|TLS\w*|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))$/;
 /** Without the key, a stamp does not help to guess a secret. */
 const STAMP_KEY = randomBytes(32);
-/** Long lines of output are split, so a value is looked for in pieces. Shorter ones would match all over the output. */
-const PIECE = /.{4,64}(?:.{1,3}$)?/g;
 
 /** @throws AgentError invalidInput */
 export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs {
@@ -85,19 +83,17 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
     publicHashes: compared.hashes,
     notes,
     warnings: [...warnings, ...compared.warnings],
-    redact: redacting(passed.flatMap((name) => (isPublicName(name) ? [] : (values[name] ?? [])))),
+    redact: buildHider(passed.flatMap((name) => (isPublicName(name) ? [] : (values[name] ?? [])))),
   };
 }
 
 /** The docker command itself fetches the tokens of registries, so it needs the proxy too. A step may print the proxy's password. */
 export function withProxy(inputs: BuildInputs, proxy: Values): BuildInputs {
-  const passwords = Object.values(proxy).flatMap((url) => (URL.canParse(url) && new URL(url).password) || []);
-  const hide = redacting(passwords.flatMap((password) => [password, unescape(password)]));
+  const hide = proxyHider(Object.values(proxy));
   return {
     ...inputs,
     env: { ...proxy, ...inputs.env },
-    redact: (line) =>
-      hide(passwords.reduce((text, word) => text.replaceAll(`:${word}@`, ':***@'), inputs.redact(line))),
+    redact: (line) => hide(inputs.redact(line)),
   };
 }
 
@@ -170,12 +166,4 @@ function withUses(dockerfile: string, uses: readonly ValueUse[], values: Values)
     lines[line - 1] = (lines[line - 1] ?? '').replace(/\w+/, (keyword) => [keyword, ...words].join(' '));
   }
   return lines.join('\n');
-}
-
-function redacting(secrets: readonly string[]): (line: string) => string {
-  const pieces = secrets
-    .flatMap((secret) => secret.split(/[\r\n]/))
-    .flatMap((line) => line.trim().match(PIECE) ?? [])
-    .sort((a, b) => b.length - a.length);
-  return (line) => pieces.reduce((text, piece) => text.replaceAll(piece, '***'), line);
 }

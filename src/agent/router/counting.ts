@@ -9,7 +9,7 @@ import { SECOND } from '../system/timing';
 import { countersTable } from '../../adapters/net/haproxyLimits';
 import { PROBE_AGENT } from '../../core/model/apps/traffic';
 import { NOTE_GOOD_ANSWER, REQUEST_KEY } from './goodAnswers';
-import { hideTokens } from './hideTokens';
+import { hideTokens } from '../../core/hiding/hideTokens';
 
 export const ROUTER_LOG = { address: '127.0.0.1', port: 5014 } as const;
 /** For each app and router. */

@@ -1,5 +1,5 @@
+import { HIDDEN } from '../../core/hiding/mask';
 import { stripColours } from '../../core/parse/lines';
-import { HIDDEN } from '../../core/model/machines/redact';
 import { secretHider } from '../../core/hiding/hideSecrets';
 import { LIMITS } from '../../protocol/rules';
 import { readEnvironments } from '../apps/values/environments';

@@ -1,5 +1,5 @@
 /** A diagnosis is made from an app's output as it was printed. Only afterwards is what it quotes of that output hidden. */
-import { HIDDEN } from '../model/machines/redact';
+import { HIDDEN } from './mask';
 
 /** The password in a URL, and what follows the scheme in a header for a login. */
 const CREDENTIALS =

@@ -1,5 +1,5 @@
 /** Hides secrets in output that may be data, such as an export. Only whole secrets are hidden, so all else arrives as it was printed. */
-import { HIDDEN } from '../model/machines/redact';
+import { HIDDEN, hiderOf, type Hide, withJsonForm } from './mask';
 import { clean, type NamedValue } from './hideValues';
 import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
@@ -12,9 +12,7 @@ const ORDINARY = /^(?:.{0,3}|true|false)$/s;
 function formsOf([, value]: NamedValue): string[] {
   // Output is searched line by line, so a key is hidden by its lines.
   const lines = value.includes('\n') ? value.split(/\r?\n/).filter(({ length }) => length >= LONG) : [];
-  return [value, ...passwordsInUrl(value), ...lines]
-    .filter((form) => !ORDINARY.test(form))
-    .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)]);
+  return [value, ...passwordsInUrl(value), ...lines].filter((form) => !ORDINARY.test(form)).flatMap(withJsonForm);
 }
 
 function hideForm(text: string, form: string): string {
@@ -28,13 +26,13 @@ function hideForm(text: string, form: string): string {
 }
 
 /** The result keeps the number of lines. */
-export function secretHider(values: readonly NamedValue[]): (text: string) => string {
+export function secretHider(values: readonly NamedValue[]): Hide {
   const secrets = values.filter((each) => each[1] !== '' && showsSecret(each));
-  const forms = [...new Set(secrets.flatMap(formsOf))].sort((a, b) => b.length - a.length);
+  const hideForms = hiderOf(secrets.flatMap(formsOf), hideForm);
   const entries = secrets.filter(([, value]) => ORDINARY.test(value));
   return (text) =>
     entries.reduce(
       (rest, [name, value]) => rest.replaceAll(`${name}=${value}`, `${name}=${HIDDEN}`),
-      forms.reduce(hideForm, clean(text)),
+      hideForms(clean(text)),
     );
 }

@@ -1,5 +1,6 @@
 /** Removes an app's configuration values from what it has printed. Programs escape, wrap and cut off values, so parts are hidden too. */
-import { HIDDEN, Redactor } from '../model/machines/redact';
+import { HIDDEN } from './mask';
+import { Redactor } from './redact';
 import { stripColours } from '../parse/lines';
 import { ordinaryWordsOf, withoutSecretWords } from './ordinaryWords';
 import type { NamedValue } from './showsSecret';

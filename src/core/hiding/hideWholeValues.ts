@@ -2,7 +2,8 @@
  * Hides values in a drafted file, which has to stay usable. A draft is made only from what a clone of the repository shows, and the
  * rules for output would take words such as "production", or the key of an app, out of it.
  */
-import { HIDDEN, Redactor } from '../model/machines/redact';
+import { HIDDEN, hiderOf, withJsonForm } from './mask';
+import { Redactor } from './redact';
 import type { NamedValue } from './hideValues';
 import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
@@ -20,10 +21,10 @@ const secretsIn = ([name, value]: NamedValue): string[] => [
 const entryOf = (name: string, value: string): string => `${JSON.stringify(name)}: ${JSON.stringify(value)}`;
 
 export function hideWholeValues(text: string, values: readonly NamedValue[]): string {
-  const forms = new Set(values.flatMap(secretsIn).flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)]));
-  const longestFirst = [...forms].filter((form) => !ORDINARY.test(form)).sort((a, b) => b.length - a.length);
+  const forms = values.flatMap(secretsIn).flatMap(withJsonForm);
+  const hideForms = hiderOf(forms.filter((form) => !ORDINARY.test(form)));
   const withoutEntries = values
     .filter((each) => each[1] !== '' && showsSecret(each))
     .reduce((rest, [name, value]) => rest.replaceAll(entryOf(name, value), () => entryOf(name, HIDDEN)), text);
-  return new Redactor().redact(longestFirst.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), withoutEntries));
+  return new Redactor().redact(hideForms(withoutEntries));
 }

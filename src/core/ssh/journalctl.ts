@@ -1,4 +1,4 @@
-import { Redactor } from '../model/machines/redact';
+import { Redactor } from '../hiding/redact';
 import { splitLines } from '../parse/lines';
 import { excerpt } from '../parse/reply';
 import type { NodeConnection } from '../ports/nodeConnection';

@@ -1,11 +1,11 @@
 /** What a model is told of a folder, by `deis_plan` and by the prompt alike: its plan, and the drafts of the files that it lacks. */
+import { HIDDEN } from '../../core/hiding/mask';
 import type { DraftedFiles } from '../../core/deploy/flow/draft/readDrafts';
 import type { Note } from '../../core/deploy/project/frameworks/framework';
 import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError } from '../../core/model/errors';
-import { HIDDEN } from '../../core/model/machines/redact';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { callerOf, planForProgram, readPlanRequest } from '../deploy/forProgram';

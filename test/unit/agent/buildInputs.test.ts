@@ -57,7 +57,7 @@ describe('The values of a build', () => {
   it('are hidden in the output unless they are public', () => {
     const config = { KEY: `${'k'.repeat(66)}\r\n  a.b*c\n`, VITE_A: 'shown' };
     const { redact } = plan('ARG KEY VITE_A', { config, listed: ['KEY'] });
-    assert.equal(redact(`#5 ${'k'.repeat(66)} shown a.b*c`), '#5 *** shown ***');
+    assert.equal(redact(`#5 ${'k'.repeat(66)} shown a.b*c`), '#5 [hidden] shown [hidden]');
   });
 });
 

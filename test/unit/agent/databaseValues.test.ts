@@ -10,7 +10,7 @@ import { newId } from '../../../src/agent/cluster/recordStore';
 import { readRelease, storeRelease } from '../../../src/agent/cluster/releaseRecord';
 import { setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
-import { Redactor } from '../../../src/core/model/machines/redact';
+import { Redactor } from '../../../src/core/hiding/redact';
 import { VERSION, type AgentEvent } from '../../../src/protocol';
 import {
   DatabaseId,

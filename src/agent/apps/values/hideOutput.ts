@@ -1,5 +1,6 @@
 /** Hides an app's values in what the app has printed, before that leaves the agent in a message or in the progress of a change. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Hide } from '../../../core/hiding/mask';
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import type { AppFacts, Diagnosis, Source } from '../../../core/deploy/diagnosis/rule';
 import { hideInCause } from '../../../core/hiding/hideInCause';
@@ -14,8 +15,6 @@ import { hidingOf, withoutPlainValues } from './readableValues';
 
 /** Each search goes through all values, so the lines that come within this time are searched together. */
 const BATCH_MS = 100;
-
-export type Hide = (text: string) => string;
 
 /** What is needed to report on the output of a release. */
 export interface Printer {

@@ -1,5 +1,6 @@
 /** What only the owner may decide about the SQL and the scripts that create tables. */
 import path from 'node:path';
+import { hideInCommand } from '../../../core/hiding/hideInCommand';
 import { hasSampleName } from '../../../core/deploy/sql/includes';
 import { describeUnbound, findUnbound } from '../../../core/deploy/sql/rowSecurity';
 import { isInIgnored, PASSWORD, type SqlFile } from '../../../core/deploy/sql/sqlFile';
@@ -21,10 +22,10 @@ export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== u
 
 /** In quotes, and without what may be a password. */
 export const showCommand = (command: string): string =>
-  `"${command
-    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
-    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
-    .replace('$CMD', "the image's command")}"`;
+  `"${hideInCommand(command.replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')).replace(
+    '$CMD',
+    "the image's command",
+  )}"`;
 
 /** Whether a command or a file runs: it has no doubt, or the owner has waved that aside. */
 export function mayRun(

@@ -21,7 +21,7 @@ import {
 import { CALL_MS, type CallDeclaration, type Need } from '../../../protocol/declaration';
 import type { Diagnosis } from '../../../core/deploy/diagnosis/rule';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
-import { Redactor } from '../../../core/model/machines/redact';
+import { Redactor } from '../../../core/hiding/redact';
 import { exitFailure } from '../../../core/ssh/command';
 import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/steps/retry';

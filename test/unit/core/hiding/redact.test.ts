@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { Redactor } from '../../../../src/core/model/machines/redact';
+import { Redactor } from '../../../../src/core/hiding/redact';
 import { FakeLog } from '../../fakes/fakeWorld';
 import { redactingLog } from '../../../../src/ui/redactingLog';
 

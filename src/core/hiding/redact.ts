@@ -1,6 +1,5 @@
-import { providersWithToken, tokenRulesOf } from './providers';
-
-export const HIDDEN = '[hidden]';
+import { HIDDEN, hiderOf } from './mask';
+import { providersWithToken, tokenRulesOf } from '../model/machines/providers';
 
 /** Patterns of secrets. */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
@@ -47,10 +46,7 @@ export class Redactor {
     for (const [pattern, replacement] of PATTERNS) {
       clean = clean.replace(pattern, replacement);
     }
-    for (const secret of this.#exact) {
-      clean = clean.replaceAll(secret, HIDDEN);
-    }
-    return clean;
+    return hiderOf(this.#exact)(clean);
   }
 }
 

@@ -1,4 +1,4 @@
-import { HIDDEN } from '../../core/model/machines/redact';
+import { HIDDEN } from './mask';
 
 /** A part of a path that is this long is hidden, whatever it looks like. */
 const LONG = 20;

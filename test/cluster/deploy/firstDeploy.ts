@@ -85,7 +85,7 @@ export function runPlan(
     },
     rollout,
   };
-  // The upgrade test and a benchmark call this with the code of version 0.9.0 too, which needs `confirmPlan` and `usesPlan`.
+  // A benchmark calls this with the code of version 0.9.0 too, which needs `confirmPlan` and `usesPlan`.
   const confirmPlan = ({ plan, edits }: Record<string, unknown>) => Promise.resolve({ plan, edits });
   const questions = { confirmPlan, ...programQuestions(operator.databases, display), ...answers };
   const request = { isWholeFolder: true, usesPlan: true, cluster, app, source: { kind: 'docker', folder } } as const;

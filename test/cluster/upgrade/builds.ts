@@ -16,10 +16,12 @@ export const VERSION_0_5 = '04aefc69';
 export const VERSION_0_6 = 'e94932b0';
 export const VERSION_0_7 = '2c8aa64e';
 export const VERSION_0_8 = '824047bc';
+/** The last version whose Redis has Sentinels. */
+export const VERSION_0_9 = '08efec19';
 /** The last version whose apps can all call each other. */
 export const VERSION_0_10 = 'd54e193c5';
-/** Version 0.9.0. Change this after every release, and give the former one a place in chain.test.ts. */
-export const LAST_RELEASE = '08efec19';
+/** Change this after every release, and give the former one a place in chain.test.ts. */
+export const LAST_RELEASE = VERSION_0_10;
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

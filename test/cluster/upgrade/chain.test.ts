@@ -33,6 +33,7 @@ import {
   VERSION_0_6,
   VERSION_0_7,
   VERSION_0_8,
+  VERSION_0_9,
 } from './builds';
 import { backUpNotes, raiseAlert, SITE, siteWith } from './site';
 import { assertDeployFollowsPlan, storePlan, type PlannedApp } from './storedPlan';
@@ -171,7 +172,7 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
   // The primary of Redis goes first, so that all agents are still those that could take it back.
   const { primary, replicas } = await waitForRedis(cluster, SITE);
   const order = [primary, ...replicas];
-  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_8];
+  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_9];
   let planned: PlannedApp | undefined;
 
   /** The nodes that are not updated yet get the agent of the release. */
@@ -191,24 +192,31 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
 
   for (const [index, release] of releases.entries()) {
     const name = order[index] ?? assert.fail();
-    // There are more releases than nodes, so the last node lives through four.
-    if (release === VERSION_0_8)
-      for (const earlier of [VERSION_0_5, VERSION_0_6, VERSION_0_7]) await repairWith(earlier, order.slice(0, index));
+    // There are more releases than nodes, so the last node lives through five.
+    if (release === VERSION_0_9)
+      for (const earlier of [VERSION_0_5, VERSION_0_6, VERSION_0_7, VERSION_0_8])
+        await repairWith(earlier, order.slice(0, index));
     if (release !== FIRST_WITH_REDIS) await repairWith(release, order.slice(0, index));
 
-    if (release === VERSION_0_8)
-      await story.test(`saves data and refuses a deploy while one node has ${release}`, () => assertOnlyReads(cluster));
+    if (release === VERSION_0_9)
+      await story.test(
+        `shows the old agent, saves data and refuses a deploy while one node has ${release}`,
+        async () => {
+          assert.equal((await cluster.look()).nodes.find((node) => node.name === name)?.upkeep?.isAgentOld, true);
+          await assertOnlyReads(cluster);
+        },
+      );
 
     await story.test(`updates a node of ${release} with no failed request`, async () => {
       await assertRunsAgent(cluster, name, await readAgent(await buildRelease(release)));
       let atReboot: Promise<string | undefined> | undefined;
       const { updated, visits } = await updateUnderRequests(cluster, name, (text) => {
-        if (release === VERSION_0_8 && text.startsWith(`Update ${name}: Reboot`))
+        if (release === VERSION_0_9 && text.startsWith(`Update ${name}: Reboot`))
           atReboot ??= askAgent(cluster, primary, 'status', {}).then(({ redis }) => redis?.[0]?.primary, messageOf);
       });
       assert.deepEqual(updated, [name]);
       await assertRunsAgent(cluster, name, await readAgent('dist'));
-      if (release === VERSION_0_8) {
+      if (release === VERSION_0_9) {
         // The last node's return ends the time of the Sentinels, and the election that follows may choose any node.
         const others = (await cluster.look()).nodes.flatMap((node) => (node.name === name ? [] : node.privateAddress));
         assert.ok(others.includes(await atReboot), `At the reboot, the primary of Redis was ${await atReboot}.`);

@@ -242,7 +242,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     redis: {
-      title: 'has moved its Redis from Sentinel to the relay, with its keys and a copy on every node',
+      title: 'has the keys of its Redis, and a copy on every node',
       run: () => assertRedisIsKept(cluster),
     },
     warning: { title: 'keeps a warning dismissed', run: () => assertWarningIsDismissed(cluster) },
@@ -275,7 +275,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     https: {
-      title: 'has an HTTPS address after Repair Cluster',
+      title: 'still has an HTTPS address after Repair Cluster',
       async run() {
         await operator.repairs.restore(id, context);
         assert.ok(await operator.apps.addresses.findLocalHttps(id, SITE, context.signal));

@@ -5,7 +5,7 @@ import { GALLERY } from '../observers/uploads';
 import { askAgent, sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
-import { readRedisParts, valkeyCli, waitForRedis, waitForRelays } from '../rig/redis';
+import { valkeyCli, waitForRelays } from '../rig/redis';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
@@ -38,7 +38,7 @@ export async function setUpPrivateApp(old: OpenCluster): Promise<void> {
   await operator.databases.add(id, INNER, context);
   await operator.redis.add(id, INNER, context);
   assert.equal(await valkeyCli(old, INNER, 'INCR count'), '1');
-  assert.equal(await readRedisParts(old, (await waitForRedis(old, INNER)).primary), 'proxy sentinel server');
+  await waitForRelays(old, INNER);
   // An open warning would raise an alert.
   await operator.ask(id, 'checks', 'dismissWarning', { app: INNER, ...DISMISSAL }, context);
   assert.match(await deployInner(old), /Changes applied by drizzle-kit push/);

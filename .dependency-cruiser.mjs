@@ -2,7 +2,7 @@
 
 /** The folders of core, from the bottom up. The rule on cycles treats a subfolder as a folder of its own; this order includes it. */
 const CORE =
-  'model ports parse hiding steps ssh provision servers preflight watch operations account alerts reservedIp dns nodes upkeep access setup units admin folders checks https apps git database redis deploy restore backups dashboard quorum practice drill lesson production'.split(
+  'defaults model ports parse hiding steps ssh provision servers preflight watch operations account alerts reservedIp dns nodes upkeep access setup units admin folders checks https apps git database redis deploy restore backups dashboard quorum practice drill lesson production'.split(
     ' ',
   );
 

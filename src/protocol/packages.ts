@@ -1,3 +1,5 @@
+import { POSTGRES_VERSION } from '../core/defaults/database';
+
 /**
  * The Debian 13 packages that a node needs before the agent is installed. Install them with `--no-install-recommends`.
  * systemd, sudo and an SSH server must already be on the machine.
@@ -32,8 +34,8 @@ export const DATABASE_PACKAGES: readonly string[] = [
   'python3-etcd',
   'etcd-server',
   'patroni',
-  'postgresql-17',
-  'postgresql-17-pgvector',
+  `postgresql-${POSTGRES_VERSION}`,
+  `postgresql-${POSTGRES_VERSION}-pgvector`,
   'restic',
   OLD_TIME_ZONES,
 ];

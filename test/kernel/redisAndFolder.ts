@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { REDIS_MEMORY_MB } from '../../src/core/defaults/redis';
 import type { Bucket } from '../../src/core/model/data/backups';
-import { REDIS_MEMORY_MB } from '../../src/core/model/data/redis';
 import type { SingleNode } from '../cluster/rig/singleNode';
 import { megabytesOf } from './memory';
 

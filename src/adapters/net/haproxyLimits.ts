@@ -1,8 +1,5 @@
 /** The limits of a router, as parts of HAProxy's configuration. The proxy in front of a local cluster has the same ones. */
 
-/** The limit on visitors' connections, including idle ones. */
-export const MAX_CONNECTIONS = 3_000;
-
 /** For `global`. A buffer holds 32 KB of headers, their index, and the headers that a router adds. */
 export const BUFFER_SIZE = 'tune.bufsize 36864';
 

@@ -1,5 +1,5 @@
 /** The setting Allowed callers. */
-import { SETTING_LIMITS } from '../../core/model/apps/appSettings';
+import { SETTING_LIMITS } from '../../core/defaults/apps';
 import { acceptsOlderApps, isAllowedBy, ISOLATING_AGENT, mayCall } from '../../core/model/apps/sites';
 import { joinNames } from '../../core/model/format';
 import type { App, Input, Result } from '../../protocol';

@@ -1,6 +1,6 @@
 /** A restic repository in the user's bucket. A snapshot holds the dump of one database, as /APP.dump, or the apps. */
 import * as v from 'valibot';
-import { KEPT_BACKUPS } from '../../core/backups/retention';
+import { KEPT_BACKUPS } from '../../core/defaults/backups';
 import { adviseOnService, newPassphraseProblem, type Backup, type Bucket } from '../../core/model/data/backups';
 import type { ClusterBackup } from '../../core/model/data/restoreCluster';
 import { PG_DUMP, runInBackground } from '../database/programs';

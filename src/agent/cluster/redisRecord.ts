@@ -1,6 +1,6 @@
 /** The record of every app's Redis, and what each node tells the others about its copies. */
 import * as v from 'valibot';
-import { MAX_REDIS } from '../../protocol/redis';
+import { MAX_REDIS } from '../../core/defaults/redis';
 import { Address, AppName, integer } from '../../protocol/schemas';
 import { upsert } from './recordStore';
 

@@ -1,6 +1,6 @@
 /** The fields of an app's record and of its backup that decide who may call it. `core/model/apps/sites.ts` describes them. */
 import * as v from 'valibot';
-import { SETTING_LIMITS } from '../../core/model/apps/appSettings';
+import { SETTING_LIMITS } from '../../core/defaults/apps';
 import { AppName } from '../../protocol/schemas';
 
 /** Routers may write it into their files. */

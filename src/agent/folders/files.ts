@@ -3,12 +3,8 @@
  * but the folder, because the app may have made links that lead anywhere.
  */
 import path from 'node:path';
-import {
-  describeFolderProblem,
-  FOLDER_LIMITS,
-  type FolderEntry,
-  type FolderProblem,
-} from '../../core/model/data/folders';
+import { FOLDER_LIMITS } from '../../core/defaults/folders';
+import { describeFolderProblem, type FolderEntry, type FolderProblem } from '../../core/model/data/folders';
 import type { Input, Result } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import { mountedFolder, sourceOf, type MountedFolder } from '../apps/containers/folderMount';

@@ -3,6 +3,7 @@
  * own user only, and it runs one command whatever the client asks for.
  */
 import { totalmem } from 'node:os';
+import { SESSION_LIMITS } from '../../core/defaults/terminal';
 import { MB } from '../../core/model/measures';
 import { AGENT_PATH, GIT_UNIT, GIT_USER, PORTS } from '../../protocol';
 import { RUN_FOLDER } from '../system/files';
@@ -19,13 +20,7 @@ export const KEY_VARIABLE = 'DEIS_GIT_KEY';
 export const TERMINAL_LIMITS = {
   /** On one node. Each takes about 50 MB, and they share half of the node's memory with the pushes. */
   sessions: Math.max(3, Math.min(10, Math.floor(totalmem() / (200 * MB)))),
-  minutes: 60,
-  /** For the values on standard input. */
-  inputBytes: 500_000,
-  /** For all those values, and for a pause within a dump. */
-  inputSeconds: 60,
-  /** After this time without reading, a reader no longer keeps a command alive that may be blocking others. */
-  stalledSeconds: 10,
+  ...SESSION_LIMITS,
 } as const;
 
 /** sshd closes a session that is silent for this long. That is after every command has ended, because `run --raw` can't send signs of life. */

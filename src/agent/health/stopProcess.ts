@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
-import { STOP_SECONDS } from '../../core/model/deploys/keptPlan';
+import { STOP_SECONDS } from '../../core/defaults/apps';
 import { inspectContainer, SIGNAL_GROUP, signalContainer } from '../docker/containers';
 import { every, SECOND } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';

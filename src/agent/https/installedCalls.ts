@@ -1,4 +1,5 @@
 /** Adds and removes the owner's certificates. */
+import { MAX_OWN_CERTIFICATES } from '../../core/defaults/https';
 import { dayOf, LOCAL_REFUSES_OWN } from '../../core/model/apps/https';
 import { covers, isWildcard } from '../../core/model/apps/wildcards';
 import { hasLocalHttps } from '../../core/model/cluster/names';
@@ -20,8 +21,6 @@ import { activeAccount, describeCertificate } from './schedule';
 import { idOf, readPem } from './store';
 
 const ROOTS_FILE = '/etc/ssl/certs/ca-certificates.crt';
-/** Every node reads their records every few seconds. */
-const MAX_OF_APP = 20;
 
 async function storeInstalled(record: InstalledRecord, pem: string): Promise<void> {
   const name = installedName(record);
@@ -94,8 +93,8 @@ export async function addCertificate(
     expiresAt,
   };
   const after = { ...state, installed: [...others, record] };
-  if (others.filter((old) => isNeeded(after, old)).length >= MAX_OF_APP)
-    throw refusal(`${app} has ${MAX_OF_APP} certificates of your own, which is the limit. Remove one first.`);
+  if (others.filter((old) => isNeeded(after, old)).length >= MAX_OWN_CERTIFICATES)
+    throw refusal(`${app} has ${MAX_OWN_CERTIFICATES} certificates of your own, which is the limit. Remove one first.`);
   await storeInstalled(record, pem);
   await removeUnusedInstalled(app);
   const later = domains.filter((domain) => installedFor(after, domain) !== record);

@@ -1,5 +1,6 @@
 /** When a domain's certificate is ordered, and what the user is told meanwhile. */
-import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/apps/https';
+import { LETS_ENCRYPT_HOST } from '../../core/defaults/https';
+import { isStaging } from '../../core/model/apps/https';
 import { isWildcard } from '../../core/model/apps/wildcards';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/state';

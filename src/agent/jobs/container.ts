@@ -1,7 +1,7 @@
 /** The container of one run. It does not depend on the agent's process, and it stays after its end, because it holds the log. */
 import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import { JOB_HOURS } from '../../core/model/apps/jobs';
+import { JOB_HOURS, JOB_STOP_SECONDS, KEPT_RUNS } from '../../core/defaults/jobs';
 import { withDatabase } from '../apps/values/databaseValues';
 import { withFolder } from '../apps/containers/folderMount';
 import { createContainer } from '../apps/containers/oneOff';
@@ -21,9 +21,7 @@ import { fallBackTo } from '../system/unexpected';
 /** A file for each run, with the uptime at which its lease ends. The folder is in memory, so a reboot empties it. */
 const LEASES = `${RUN_FOLDER}/leases`;
 const UPTIME = '/proc/uptime';
-const KEPT_RUNS = 3;
 const KEPT_SECONDS = 35 * 86_400;
-const STOP_SECONDS = 10;
 /** The exit code of a run that was stopped from outside. Its command may well exit with 0 before its work is done. */
 const STOPPED = 213;
 
@@ -102,7 +100,7 @@ export async function checkRun({ id, stopAtUptime }: Run): Promise<{ outcome: st
   if (state === undefined) return { outcome: 'failed' };
   if (state.Running) {
     if ((await readUptime()) < stopAtUptime) return undefined;
-    await callDocker(`${path}/stop`, { query: { signal: 'SIGTERM', t: STOP_SECONDS }, idleMs: MINUTE });
+    await callDocker(`${path}/stop`, { query: { signal: 'SIGTERM', t: JOB_STOP_SECONDS }, idleMs: MINUTE });
     return { outcome: 'timedOut' };
   }
   const exitCode = state.ExitCode;

@@ -1,8 +1,8 @@
 /** Turns a password, paused work and maintenance on and off. It takes no lock, so a site can be closed in the middle of a deploy. */
 import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { STOP_SECONDS } from '../../core/defaults/apps';
 import { hasGate, pausesWork, type ChangedModes, type ModeChanges } from '../../core/model/apps/modes';
-import { STOP_SECONDS } from '../../core/model/deploys/keptPlan';
 import { joinNames } from '../../core/model/format';
 import type { Input } from '../../protocol';
 import { noSuchApp, updateApp, type AppRecord } from '../cluster/appRecord';

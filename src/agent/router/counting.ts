@@ -5,6 +5,7 @@
  * a reload, when its table can no longer be read.
  */
 
+import { SLOW_SECONDS } from '../../core/defaults/traffic';
 import { SECOND } from '../system/timing';
 import { countersTable } from '../../adapters/net/haproxyLimits';
 import { PROBE_AGENT } from '../../core/model/apps/traffic';
@@ -14,8 +15,7 @@ import { hideTokens } from '../../core/hiding/hideTokens';
 export const ROUTER_LOG = { address: '127.0.0.1', port: 5014 } as const;
 /** For each app and router. */
 export const FAILURE_LINES = { max: 50, perMs: 10 * SECOND } as const;
-/** A request is slow if the headers of its answer take longer. */
-const SLOW_MS = 2 * SECOND;
+const SLOW_MS = SLOW_SECONDS * SECOND;
 /** The lines about such requests that HAProxy sends in the same time. Only the agent can tell which of them are long polls. */
 const SLOW_LINES = 200;
 const STREAM_TYPES = 'text/event-stream application/x-ndjson application/grpc multipart/x-mixed-replace';

@@ -1,4 +1,5 @@
 /** Which of the owner's certificates serves a name. The cluster goes on ordering its own, which take over if the owner's ends. */
+import { EXPIRY_WARNING_DAYS } from '../../core/defaults/https';
 import { dayOf } from '../../core/model/apps/https';
 import { covers } from '../../core/model/apps/wildcards';
 import { domainsOfApp } from '../cluster/domainRecord';
@@ -7,7 +8,7 @@ import type { State } from '../cluster/state';
 import { defaultHost } from './routes';
 import { DAY, MINUTE } from '../system/timing';
 
-const WARNING_MS = 30 * DAY;
+const WARNING_MS = EXPIRY_WARNING_DAYS * DAY;
 
 /** Those of a private app count too, so that it keeps its certificates. */
 export const namesOfApp = (state: State, app: string): string[] =>

@@ -2,12 +2,11 @@
  * How long HAProxy keeps a visitor's idle connection. A click on a new connection takes three more round trips, so longer is faster.
  * But idle connections count towards the router's limit, and they outlive a reload.
  */
-import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
+import { IDLE_SECONDS, MAX_CONNECTIONS } from '../../core/defaults/router';
 import { RUN_FOLDER } from '../system/files';
 import { MINUTE } from '../system/timing';
 import type { Routing } from './routes';
 
-const IDLE_SECONDS = { long: 60, short: 8 } as const;
 /** The other half is for the visitors who come until the next look. */
 const CROWD = MAX_CONNECTIONS / 2;
 /** With the long time, this many connections would become half a crowd. */

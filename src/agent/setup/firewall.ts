@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
+import { MAX_REDIS } from '../../core/defaults/redis';
 import { PRIVATE_NETWORKS } from '../../core/model/network';
 import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/machines/servers';
 import { DATABASE_PORTS, DATABASE_PROXY, DATABASE_SETTINGS } from '../../protocol/database/server';
-import { MAX_REDIS, REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../protocol/redis';
+import { REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../deploy/registry';
 import { raiseConnectionLimit } from '../limits/connections';

@@ -1,12 +1,7 @@
 /** The commands for an app's domains and certificates. */
+import { MAX_BUNDLE_BYTES } from '../../core/defaults/https';
 import { requireDomain } from '../../core/model/apps/appRules';
-import {
-  BUNDLE_TOO_LARGE,
-  dayOf,
-  describeHeldRedirect,
-  MAX_BUNDLE_BYTES,
-  type Certificate,
-} from '../../core/model/apps/https';
+import { BUNDLE_TOO_LARGE, dayOf, describeHeldRedirect, type Certificate } from '../../core/model/apps/https';
 import { warnOfRedirect } from '../../core/model/apps/primaryDomain';
 import { isWildcard } from '../../core/model/apps/wildcards';
 import { hasLocalHttps } from '../../core/model/cluster/names';

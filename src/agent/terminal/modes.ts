@@ -1,10 +1,10 @@
 /** The commands for a password, paused work and maintenance. */
+import { MODE_LIMITS } from '../../core/defaults/modes';
 import {
   describeMaintenance,
   describePassword,
   describeWork,
   exceptBelow,
-  MODE_LIMITS,
   PAGE_TOO_LARGE,
   pageProblem,
   type ModeChanges,

@@ -1,5 +1,6 @@
 /** Reads the line that ssh has sent. ssh joins its arguments with spaces, and no shell reads the line here. */
 import type * as v from 'valibot';
+import { DEFAULT_LINES } from '../../core/defaults/terminal';
 import { cleanDomain, processCountProblem } from '../../core/model/apps/appRules';
 import { DAY, HOUR, MINUTE, SECOND } from '../../core/model/measures';
 import { lengthProblem, quoted } from '../../core/model/nameRules';
@@ -9,7 +10,7 @@ import { AgentError } from '../errors';
 import { nearest } from '../../core/model/nearest';
 import { adviseOn } from './otherWays';
 import type { CommandName, TerminalRequest } from './request';
-import { DEFAULT_LINES, explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
+import { explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
 import { consentOf } from '../../core/model/gate';
 
 /** The command of `run`, and the words before it. */

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
+import { UNDO_HOURS } from '../../core/defaults/restore';
 import { databaseIdOf } from '../../core/model/data/databaseNames';
-import { UNDO_HOURS } from '../../core/model/data/restore';
 import { refuseAhead } from '../apps/changes/gate';
 import { GATE_NEED } from '../../protocol/gate';
 import { AgentError } from '../errors';

@@ -1,9 +1,8 @@
 /** How each command is written, and its help. */
-import { MODE_LIMITS } from '../../core/model/apps/modes';
+import { MODE_LIMITS } from '../../core/defaults/modes';
+import { DEFAULT_LINES } from '../../core/defaults/terminal';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import type { CommandName } from './request';
-
-export const DEFAULT_LINES = 200;
 
 /** A flag with a `value` takes the next word. */
 export const FLAGS = {

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { rm } from 'node:fs/promises';
+import { LOG_MB } from '../../core/defaults/traffic';
 import { listFolder, STATE_FOLDER } from '../system/files';
 import { DAY, MB } from '../../core/model/measures';
 import { now } from '../system/timing';
@@ -28,7 +29,7 @@ import { reportIfUnexpected } from '../system/unexpected';
 
 export const TRAFFIC_FOLDER = `${STATE_FOLDER}/traffic`;
 /** The apps get equal shares, so that none can push out the lines of another. */
-const LOG_BYTES = { all: 500 * MB, oneApp: 250 * MB } as const;
+const LOG_BYTES = { all: LOG_MB.all * MB, oneApp: LOG_MB.oneApp * MB } as const;
 const RECENT_LINES = 20;
 /** Each kind has its own limit, so that slow requests push out no failure. */
 const ROUTER_LINES = { [ROUTER_PROCESS]: FAILURE_LINES.max, [SLOW_PROCESS]: 10 } as const;

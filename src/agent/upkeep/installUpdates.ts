@@ -1,5 +1,6 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
 import { existsSync } from 'node:fs';
+import { POSTGRES_VERSION } from '../../core/defaults/database';
 import { formatSize, joinNames } from '../../core/model/format';
 import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/database/server';
 import { OLD_TIME_ZONES } from '../../protocol/packages';
@@ -24,7 +25,10 @@ const ENGINE = ['docker.io', 'containerd'];
 const DISRUPTIVE = [...ENGINE, 'nftables', 'firewalld', 'tailscale', 'zerotier-one', 'netbird', 'openvpn'];
 /** Debian does not restart the database's units, which would go on running the deleted programs. */
 const isOfDatabase = (name: string): boolean =>
-  existsSync(DATABASE_SETTINGS) && ['etcd-server', 'patroni', 'postgresql-17', 'postgresql-17-pgvector'].includes(name);
+  existsSync(DATABASE_SETTINGS) &&
+  ['etcd-server', 'patroni', `postgresql-${POSTGRES_VERSION}`, `postgresql-${POSTGRES_VERSION}-pgvector`].includes(
+    name,
+  );
 const isOfRedis = (name: string): boolean => name === REDIS_PACKAGE && existsSync(REDIS_SETTINGS);
 const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name) || isOfRedis(name);
 const needsDrain = (name: string): boolean => ENGINE.includes(name) || isOfDatabase(name) || isOfRedis(name);

@@ -1,6 +1,7 @@
+import { MAX_PROCESSES } from '../defaults/apps';
 import { required } from '../model/cluster/abilities';
 import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
-import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/apps/appRules';
+import { cleanDomain, refuse, type AppRules } from '../model/apps/appRules';
 import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/apps/appSettings';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/cluster/apps';
 import type { OperatorParts } from '../operations/operatorParts';

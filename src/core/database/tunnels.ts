@@ -1,11 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Duplex } from 'node:stream';
+import { TUNNEL_PORT } from '../defaults/database';
 import type { UserTools } from '../ports/programs';
 import { invalidInput, messageOf } from '../model/errors';
 
 export const TUNNEL_HOST = '127.0.0.1';
-/** The same port each time lets tools keep a saved connection. */
-const USUAL_PORT = 15_432;
 
 type Serve = (clusterId: string, client: Duplex, closed: AbortSignal) => Promise<void>;
 
@@ -30,7 +29,7 @@ export class Tunnels {
     setMaxListeners(0, end.signal);
     const listen = (port: number) =>
       this.tools.listen(port, end.signal, (client) => this.serve(clusterId, client, end.signal));
-    const port = await listen(wanted ?? USUAL_PORT).catch((error: unknown) => {
+    const port = await listen(wanted ?? TUNNEL_PORT).catch((error: unknown) => {
       if (wanted === undefined) return listen(0);
       throw invalidInput(`Port ${wanted} of this computer can't be used (${messageOf(error)}). Choose another port.`);
     });

@@ -1,4 +1,5 @@
-import { TTL_SECONDS, wantedRecords } from '../model/machines/dns';
+import { TTL_SECONDS } from '../defaults/dns';
+import { wantedRecords } from '../model/machines/dns';
 
 interface RecordsFacts {
   readonly clusterId: string;

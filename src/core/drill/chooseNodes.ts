@@ -1,11 +1,10 @@
+import { MAX_DRILL_NODES } from '../defaults/drill';
 import { invalidInput, notFound } from '../model/errors';
 import { chooseRedis } from './redisWriter';
 import type { ClusterSnapshot, NodeSnapshot } from '../model/cluster/snapshot';
 import { unitWords } from '../model/cluster/units';
 import type { DrillSupport } from '../ports/platform';
 import type { DrillApp, DrillUnit } from './drillUnit';
-
-export const MAX_DRILL_NODES = 2;
 
 /** The nodes to power off, and why in one line. */
 export interface Choice {

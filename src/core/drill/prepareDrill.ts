@@ -1,3 +1,4 @@
+import { MAX_DRILL_NODES } from '../defaults/drill';
 import { dnsChoiceOf } from '../dns/appNames';
 import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../nodes/powerForecast';
 import { chooseRedis } from './redisWriter';
@@ -11,7 +12,7 @@ import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { domainOf, readDomain } from '../ssh/readDomain';
 import type { PlatformRun, StoredDataState } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
+import { checkChosenNodes, chooseWorstNodes } from './chooseNodes';
 import { chooseApp, findApps, toDrillUnits } from './drillUnit';
 import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from './moves';
 import { describeAddresses, hostOf, lookUp, type VisitedName } from './visitor';

@@ -1,4 +1,4 @@
-import { TTL_SECONDS } from '../model/machines/dns';
+import { TTL_SECONDS } from '../defaults/dns';
 import { isRefused } from '../model/errors';
 import { joinNames } from '../model/format';
 import { describeMoving } from '../model/cluster/reservedIp';

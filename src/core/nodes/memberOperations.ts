@@ -1,10 +1,10 @@
+import { MAX_NODES, MIN_NODES } from '../defaults/nodes';
 import { rememberOtherIps, findUnassigned } from '../reservedIp/deleteReservedIp';
 import type { OperatorParts } from '../operations/operatorParts';
 import { dnsChoiceOf } from '../dns/appNames';
 import { findNamesakes } from '../provision/machines';
 import { explained } from '../provision/explain';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
-import { MAX_NODES, MIN_NODES } from '../model/cluster/cluster';
 import { describeBusyCluster } from '../model/cluster/access';
 import { priceOf, type Price } from '../model/machines/cost';
 import { describeUnfinished } from '../model/cluster/describeChange';

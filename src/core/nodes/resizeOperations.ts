@@ -1,7 +1,7 @@
+import { DATABASE_NODE_MB } from '../defaults/database';
 import type { OperatorParts } from '../operations/operatorParts';
 import { redisNodeMb } from '../model/data/redis';
 import { sizesIn, type Size } from '../model/machines/cloud';
-import { DATABASE_NODE_MB } from '../model/data/database';
 import { invalidInput } from '../model/errors';
 import { formatMb, joinNames } from '../model/format';
 import { machineWord } from '../model/machines/providers';

@@ -1,5 +1,6 @@
+import { MIN_NODES } from '../defaults/nodes';
 import type { Account } from '../model/machines/cloud';
-import { MIN_NODES, type ClusterSpec } from '../model/cluster/cluster';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { freePrefix, nodeNames } from '../model/cluster/names';
 import type { Survey } from './survey';
 import { evaluate } from './verdict';

@@ -1,4 +1,5 @@
-import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../model/cluster/cluster';
+import { GUIDE_NODES, MAX_NODES, MIN_NODES } from '../defaults/nodes';
+import type { ClusterSpec } from '../model/cluster/cluster';
 import { describeMajority } from '../model/quorum';
 import { domainProblem, parseDomain } from '../model/apps/domain';
 import { obstacle, warning, type Obstacle } from '../model/obstacles';

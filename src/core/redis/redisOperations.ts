@@ -1,3 +1,4 @@
+import { REDIS_MEMORY_MB } from '../defaults/redis';
 import { AppNotes, type DataLoss } from '../operations/appNotes';
 import { refuse } from '../model/apps/appRules';
 import { ignoring, notFound } from '../model/errors';
@@ -5,7 +6,6 @@ import { joinNames } from '../model/format';
 import { createsMachines } from '../model/machines/providers';
 import {
   addRedisProblem,
-  REDIS_MEMORY_MB,
   REDIS_VARIABLE,
   redisMemoryProblem,
   type AddRedisChoices,

@@ -1,7 +1,8 @@
+import { MIN_NODES } from '../defaults/nodes';
 import { invalidInput } from '../model/errors';
 import type { DataKeeper, DataLoss } from '../operations/appNotes';
 import { checkPrivateKey } from '../ssh/keys/privateKey';
-import { MIN_NODES, type ClusterSpec, type PlatformName } from '../model/cluster/cluster';
+import type { ClusterSpec, PlatformName } from '../model/cluster/cluster';
 import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences } from '../model/cluster/requests';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { previewPlan } from '../preflight/preview';

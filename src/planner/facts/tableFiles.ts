@@ -1,5 +1,6 @@
 /** Reads the files that may create tables. They are often outside the folder of the app that is built. */
-import { byNumbers, TABLE_LIMITS } from '../../core/model/deploys/tables';
+import { TABLE_LIMITS } from '../../core/defaults/deploy';
+import { byNumbers } from '../../core/model/deploys/tables';
 import { findUnwalked, withoutComments } from '../../core/deploy/project/facts/code';
 import { isPlainPath, type Project } from '../../core/deploy/project/facts/project';
 import { isSqlName, SQL_SEARCH } from '../../core/deploy/sql/migrations';

@@ -1,6 +1,6 @@
 /** The part of the protocol for the apps that may call an app. `core/model/apps/sites.ts` describes the fields. */
 import * as v from 'valibot';
-import { SETTING_LIMITS } from '../../core/model/apps/appSettings';
+import { SETTING_LIMITS } from '../../core/defaults/apps';
 import { ISOLATING_AGENT } from '../../core/model/apps/sites';
 import type { Calls } from '../declaration';
 import { AppName } from '../schemas';

@@ -1,12 +1,9 @@
 /** The schemas of an app and its parts. */
 import * as v from 'valibot';
-import { PATH_LIMITS, prefixProblem } from '../../core/model/apps/appPaths';
-import {
-  healthCheckProblem,
-  internalNameProblem,
-  memoryProblem,
-  SETTING_LIMITS,
-} from '../../core/model/apps/appSettings';
+import { SETTING_LIMITS } from '../../core/defaults/apps';
+import { PATH_LIMITS } from '../../core/defaults/router';
+import { prefixProblem } from '../../core/model/apps/appPaths';
+import { healthCheckProblem, internalNameProblem, memoryProblem } from '../../core/model/apps/appSettings';
 import { AppWarning } from '../checks';
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';

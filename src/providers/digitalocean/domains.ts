@@ -1,4 +1,5 @@
-import { TTL_SECONDS, type DomainRecord, type StoredRecord } from '../../core/model/machines/dns';
+import { TTL_SECONDS } from '../../core/defaults/dns';
+import type { DomainRecord, StoredRecord } from '../../core/model/machines/dns';
 import { ignoring, invalidInput } from '../../core/model/errors';
 import type { CloudApi } from '../../core/ports/cloud';
 import { call, callUnlessMissing, type Access } from './call';

@@ -1,5 +1,6 @@
 /** HAProxy's configuration for the proxies in front of a local cluster. */
-import { BUFFER_SIZE, countersTable, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { MAX_CONNECTIONS } from '../../core/defaults/router';
+import { BUFFER_SIZE, countersTable, shareRules } from '../../adapters/net/haproxyLimits';
 import { FORWARDED_BY_FRONT } from '../../core/model/apps/https';
 import { HTTP_PORT } from '../../core/model/network';
 import { JOINED_PATH } from '../../core/model/cluster/router';

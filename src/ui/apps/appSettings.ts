@@ -1,11 +1,11 @@
 import * as v from 'valibot';
+import { SETTING_LIMITS } from '../../core/defaults/apps';
 import type { AppPath } from '../../core/model/apps/appPaths';
 import { withoutWildcards } from '../../core/model/apps/wildcards';
 import type { AppDetails } from '../../core/model/cluster/apps';
 import { cleanDomain } from '../../core/model/apps/appRules';
 import {
   DEFAULT_SETTINGS,
-  SETTING_LIMITS,
   STICKY_CHANGES,
   type AppSettings,
   type SettingName,

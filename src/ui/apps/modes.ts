@@ -1,8 +1,8 @@
 /** A password, paused work and maintenance, as App Settings offers them to users and programs. */
 import * as vscode from 'vscode';
+import { MODE_LIMITS } from '../../core/defaults/modes';
 import { setModes } from '../../core/apps/setModes';
 import {
-  MODE_LIMITS,
   modesForPrograms,
   openPathsProblem,
   PAGE_TOO_LARGE,

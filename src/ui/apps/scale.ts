@@ -1,5 +1,6 @@
 import * as v from 'valibot';
-import { MAX_PROCESSES, processCountProblem } from '../../core/model/apps/appRules';
+import { MAX_PROCESSES } from '../../core/defaults/apps';
+import { processCountProblem } from '../../core/model/apps/appRules';
 import { objectOf, type Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import { choose, showInputBox, tell } from '../dialogs';

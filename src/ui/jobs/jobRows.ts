@@ -1,6 +1,7 @@
+import { JOB_HOURS } from '../../core/defaults/jobs';
 import type { App } from '../../core/model/cluster/apps';
 import { formatAge, formatDuration } from '../../core/model/format';
-import { describeResult, formatUtc, JOB_HOURS, stateOfJob, type ScheduledJob } from '../../core/model/apps/jobs';
+import { describeResult, formatUtc, stateOfJob, type ScheduledJob } from '../../core/model/apps/jobs';
 import { pausesWork } from '../../core/model/apps/modes';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { UnitHealth } from '../../core/model/cluster/units';

@@ -1,11 +1,5 @@
-import {
-  describeWindow,
-  lastStart,
-  WEEK_MS,
-  WEEKDAYS,
-  WINDOW_HOURS,
-  type RebootWindow,
-} from '../../core/model/cluster/reboots';
+import { USUAL_WINDOW, WINDOW_HOURS } from '../../core/defaults/reboots';
+import { describeWindow, lastStart, WEEK_MS, WEEKDAYS, type RebootWindow } from '../../core/model/cluster/reboots';
 import { isOnServers, isPublic } from '../../core/model/machines/providers';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Arguments } from '../arguments';
@@ -14,7 +8,6 @@ import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 
 const OFF = 'Turn Off Weekly Reboots';
-const USUAL_HOUR = 3;
 
 interface Schedule {
   readonly window?: RebootWindow;
@@ -23,8 +16,8 @@ interface Schedule {
 function readSchedule(args: Arguments): Schedule {
   if (args.boolean('off', false)) return {};
   args.confirmed('Letting the nodes reboot by themselves');
-  const hour = args.integer('hour', { min: 0, max: 23, fallback: USUAL_HOUR });
-  return { window: { day: args.oneOf('day', WEEKDAYS, 'Sunday'), hour } };
+  const hour = args.integer('hour', { min: 0, max: 23, fallback: USUAL_WINDOW.hour });
+  return { window: { day: args.oneOf('day', WEEKDAYS, USUAL_WINDOW.day), hour } };
 }
 
 function inLocalTime(window: RebootWindow): string {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
+import { REDIS_MEMORY_MB } from '../../core/defaults/redis';
 import {
   describeRedisUse,
-  REDIS_MEMORY_MB,
   REDIS_VARIABLE,
   redisMemoryProblem,
   reservedMbOf,

@@ -1,4 +1,5 @@
 /** The texts of Restore Cluster. */
+import { TTL_SECONDS } from '../../core/defaults/dns';
 import {
   PAUSE_RULES,
   type FoundApp,
@@ -6,7 +7,6 @@ import {
   type RestoredApp,
   type RestoredCluster,
 } from '../../core/model/data/restoreCluster';
-import { TTL_SECONDS } from '../../core/model/machines/dns';
 import { joinNames } from '../../core/model/format';
 import { escapeMarkdown } from '../words';
 import { formatTime } from '../backups/chooseBackup';

@@ -1,6 +1,7 @@
 /** Shows what the switch to kept data would change, asks, and switches. */
 import * as vscode from 'vscode';
-import { describeLackingSql, UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/data/restore';
+import { UNDO_HOURS } from '../../core/defaults/restore';
+import { describeLackingSql, type KeptData, type RestoreReview } from '../../core/model/data/restore';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';

@@ -1,6 +1,7 @@
 /** The dialogs about the data that restores keep on the nodes. */
+import { UNDO_HOURS } from '../../core/defaults/restore';
 import { formatAge, formatSize } from '../../core/model/format';
-import { UNDO_HOURS, type KeptData, type Shortage } from '../../core/model/data/restore';
+import type { KeptData, Shortage } from '../../core/model/data/restore';
 import type { FoundApp } from '../calls/findApp';
 import { databaseCommand } from '../calls/findData';
 import { choose, chooseSeveral, confirm, showInfo } from '../dialogs';

@@ -1,5 +1,6 @@
+import { GUIDE_NODES } from '../../core/defaults/nodes';
 import type { ImageRef } from '../../core/model/machines/cloud';
-import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
+import { platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { DEFAULT_VENDOR } from '../../core/model/machines/providers';
 import type { Choices, Preferences } from '../../core/model/cluster/requests';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';

@@ -1,5 +1,6 @@
+import { MAX_NODES, MIN_NODES } from '../../core/defaults/nodes';
 import { sizesIn } from '../../core/model/machines/cloud';
-import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster/cluster';
+import type { ClusterSpec } from '../../core/model/cluster/cluster';
 import { formatMoney } from '../../core/model/machines/cost';
 import { freePrefix } from '../../core/model/cluster/names';
 import { failureTolerance } from '../../core/model/quorum';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import { DATABASE_NODE_MB } from '../../core/defaults/database';
 import { formatMoney } from '../../core/model/machines/cost';
-import { DATABASE_NODE_MB } from '../../core/model/data/database';
 import { sizesIn, type Size } from '../../core/model/machines/cloud';
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { formatMb } from '../../core/model/format';

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
-import { GUIDE_NODES, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster/cluster';
+import { GUIDE_NODES, MAX_NODES, MIN_NODES } from '../../core/defaults/nodes';
+import { PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster/cluster';
 import { parseDomain } from '../../core/model/apps/domain';
 import { invalidInput } from '../../core/model/errors';
 import { freePrefix } from '../../core/model/cluster/names';

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit from 'p-limit';
+import { FOLDER_LIMITS } from '../../../src/core/defaults/folders';
 import { clusterTag } from '../../../src/core/model/cluster/cluster';
-import { FOLDER_LIMITS, type FolderBucket } from '../../../src/core/model/data/folders';
+import type { FolderBucket } from '../../../src/core/model/data/folders';
 import { relayBucket } from '../../cluster/rig/bucketRelay';
 import { containers, docker, nodesOf } from '../../cluster/rig/nodes';
 import { mountBackupPrograms, putObject, startS3Server } from '../../cluster/rig/s3Server';

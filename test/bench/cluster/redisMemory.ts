@@ -1,5 +1,6 @@
 /** What the three processes of a Redis take on the node of its primary. */
-import { REDIS_MEMORY_MB, reservedMbOf } from '../../../src/core/model/data/redis';
+import { REDIS_MEMORY_MB } from '../../../src/core/defaults/redis';
+import { reservedMbOf } from '../../../src/core/model/data/redis';
 import { REDIS_HOST } from '../../../src/protocol/redis';
 import { notesOf } from './figures';
 

@@ -1,7 +1,7 @@
 /** Compares what the tree and Show Quorum show with what Docker says on the nodes. The engine polls as it does for a window. */
 import assert from 'node:assert/strict';
+import { FIRST_WEB_PROCESSES } from '../../../src/core/defaults/apps';
 import { LABEL } from '../../../src/agent/docker/containers';
-import { FIRST_WEB_PROCESSES } from '../../../src/core/model/apps/appRules';
 import { nodesWithRouter } from '../../../src/core/model/cluster/router';
 import type { ClusterSnapshot } from '../../../src/core/model/cluster/snapshot';
 import { healthOfProcess } from '../../../src/core/model/cluster/units';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Agent } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
+import { MODE_LIMITS } from '../../../src/core/defaults/modes';
 import { tokenOf, type Gate } from '../../../src/agent/router/gates';
 import type { Route, Routing } from '../../../src/agent/router/routes';
-import { MODE_LIMITS } from '../../../src/core/model/apps/modes';
 import { PROBE_AGENT } from '../../../src/core/model/apps/traffic';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 import { echoWebSockets, sendOverWebSocket, UPGRADE } from './webSocket';

@@ -6,7 +6,7 @@ import type { ClientHttp2Session } from 'node:http2';
 import * as https from 'node:https';
 import { buffer, text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import { MAX_CONNECTIONS } from '../../../src/adapters/net/haproxyLimits';
+import { MAX_CONNECTIONS } from '../../../src/core/defaults/router';
 import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import type { Route } from '../../../src/agent/router/routes';
 import { SECOND } from '../../../src/core/model/measures';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { FIRST_WEB_PROCESSES } from '../../../src/core/model/apps/appRules';
+import { FIRST_WEB_PROCESSES } from '../../../src/core/defaults/apps';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent } from '../../../src/platforms/swarm/client';
 import type { Container } from '../../../src/providers/local/containers';

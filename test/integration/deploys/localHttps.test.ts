@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
+import { LETS_ENCRYPT_HOST } from '../../../src/core/defaults/https';
 import { findNewAddresses } from '../../../src/core/deploy/addresses/newAddresses';
-import { LETS_ENCRYPT_HOST } from '../../../src/core/model/apps/https';
 import { enableHttps } from '../../../src/ui/https/commands';
 import { Target } from '../../../src/ui/target';
 import { answering, Computer, CONTEXT, textOf } from './computer';

@@ -1,5 +1,5 @@
 /** Paces a rollout in which each old process ends before its successor can start. The next one is stopped only when none is missing. */
-import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
+import { STOP_SECONDS } from '../../../core/defaults/apps';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { Stream } from '../../stream';
 import { MINUTE, now, SECOND } from '../../system/timing';

@@ -1,5 +1,5 @@
 /** What the nodes report about an app's database connections, and about the processes that may still hold some. */
-import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
+import { STOP_SECONDS } from '../../../core/defaults/apps';
 import type { AppRecord } from '../../cluster/appRecord';
 import { readReported, readTroubles } from '../../cluster/peers';
 import type { Stream } from '../../stream';

@@ -1,3 +1,4 @@
+import { STOP_SECONDS } from '../../../core/defaults/apps';
 import { settingsOf, type AppRecord } from '../../cluster/appRecord';
 import type { Build, ReleaseData } from '../../cluster/releaseRecord';
 import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../../docker/containers';
@@ -7,7 +8,6 @@ import { DRAIN_SECONDS } from '../../health/stopProcess';
 import { imageName } from '../../deploy/registry';
 import { LIMITS } from '../../../protocol/rules';
 import { folderLabel, folderMounts, type MountedFolder } from './folderMount';
-import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {

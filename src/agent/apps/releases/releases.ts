@@ -1,8 +1,8 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
+import { FIRST_WEB_PROCESSES, DEFAULT_PORT } from '../../../core/defaults/apps';
 import { summarizeFile } from '../../../core/deploy/file/drift';
 import { listStopped } from '../../../core/deploy/file/owner';
 import { fieldId, type FileRecord } from '../../../core/model/apps/appFile';
-import { FIRST_WEB_PROCESSES } from '../../../core/model/apps/appRules';
 import { CMD, ENTRYPOINT, splitCommand } from '../../../core/model/apps/appSettings';
 
 import { quote } from '../../../core/parse/shellWord';
@@ -14,7 +14,7 @@ import { imageCheck } from '../../health/checkSpec';
 import type { Source } from '../../deploy/builder';
 import { tagOf } from '../../deploy/registry';
 import { findEmptyNames } from '../../../core/model/cluster/apps';
-import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../../protocol/rules';
+import { configValueProblem, LIMITS } from '../../../protocol/rules';
 import { scaleWithoutPause } from './pause';
 import { lastPushOf, pushOfImage } from './pushedCommits';
 import type { AppJson } from '../../jobs/definitions/appJson';

@@ -1,6 +1,7 @@
 /** Turns a dump, as people have them, into plain SQL. The content tells the format, not the file's name. */
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { POSTGRES_VERSION } from '../../../core/defaults/database';
 import { encodingOf } from '../../../core/parse/text';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
@@ -72,7 +73,7 @@ function readArchive(stdin: Bytes, signal: AbortSignal): Bytes {
   const explain = ([line = '']: string[]): AgentError =>
     badDump(
       line.includes('unsupported version')
-        ? 'The dump is too new for PostgreSQL 17. Dump again with pg_dump --format=plain.'
+        ? `The dump is too new for PostgreSQL ${POSTGRES_VERSION}. Dump again with pg_dump --format=plain.`
         : `The dump is incomplete or damaged (${line.replace('pg_restore: error: ', '')}). Copy it again, or dump again.`,
     );
   return outputOf(signal, (options) => runInBackground(command, { ...options, stdin }, explain));

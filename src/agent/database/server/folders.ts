@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
+import { POSTGRES_VERSION } from '../../../core/defaults/database';
 import { ASIDE_FOLDER, DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../../protocol/database/server';
 import { readNodeKind } from '../../limits/budget';
 import { readIfPresent, replaceFile, listFolder } from '../../system/files';
@@ -10,7 +11,7 @@ import { log } from '../../system/timing';
 
 /** Not `postgres`, which a server's own PostgreSQL runs as. */
 export const DATABASE_USER = 'deis-database';
-export const DATA = `${DATABASE_FOLDER}/postgres/17`;
+export const DATA = `${DATABASE_FOLDER}/postgres/${POSTGRES_VERSION}`;
 export const ETCD_DATA = `${DATABASE_FOLDER}/etcd`;
 const IDENTITY = `${DATABASE_FOLDER}/copy.json`;
 /** A node on this computer has one volume, and a container can't be given another. */

@@ -1,6 +1,6 @@
 /** Reads a backup of the apps, and compares it with this cluster. */
+import { UNDO_HOURS } from '../../../core/defaults/restore';
 import { nameModes } from '../../../core/model/apps/modes';
-import { UNDO_HOURS } from '../../../core/model/data/restore';
 import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/model/data/restoreCluster';
 import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';

@@ -1,5 +1,6 @@
 /** A path comes back with the second of its two apps, in whichever order they are restored. It never leads to or from a namesake. */
-import { PATH_LIMITS, type AppPath } from '../../../core/model/apps/appPaths';
+import { PATH_LIMITS } from '../../../core/defaults/router';
+import type { AppPath } from '../../../core/model/apps/appPaths';
 import type { ClusterBackup } from '../../../core/model/data/restoreCluster';
 import type { Agent } from '../../apps/agent';
 import { editPaths } from '../../apps/paths';

@@ -3,8 +3,9 @@
  * on with them. The app's role owns them, but can't reach them through the proxy.
  */
 import * as v from 'valibot';
+import { UNDO_HOURS } from '../../../core/defaults/restore';
 import { unlessAborted } from '../../../adapters/net/abort';
-import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/data/restore';
+import { KEPT_ID, type KeptData } from '../../../core/model/data/restore';
 import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
 import { MINUTE, now, SECOND } from '../../system/timing';

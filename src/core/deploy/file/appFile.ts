@@ -1,7 +1,7 @@
 /** A deis.jsonc that is valid. */
 import { findNodeAtLocation, type JSONPath, type Node } from 'jsonc-parser';
+import { APP_NAME_LENGTH } from '../../defaults/apps';
 import { APP_FILE } from '../../model/apps/appFile';
-import { APP_NAME_LENGTH } from '../../model/apps/appRules';
 import { DeployFailure } from '../../model/deploys/deployFailure';
 import { asPlace, type Origin } from '../../model/deploys/origin';
 import type { AppKeys } from './schema';

@@ -1,10 +1,10 @@
 /** Turns the differences that are applied into the changes of an app, and into the record of its new release. It does no I/O. */
+import { FILE_LIMITS } from '../../defaults/deploy';
 import {
   DRAFT_MARK,
   FIELD_KINDS,
   fieldId,
   fieldsOfKind,
-  FILE_LIMITS,
   type FieldKind,
   type Fields,
   type FileRecord,

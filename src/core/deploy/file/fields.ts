@@ -1,7 +1,7 @@
 /** Lists a declared app and a running one as the same fields, so that they can be compared. */
+import { FIRST_WEB_PROCESSES } from '../../defaults/apps';
 import { fieldId, type FieldKind, type Fields, type FileRecord } from '../../model/apps/appFile';
 import type { AppPath } from '../../model/apps/appPaths';
-import { FIRST_WEB_PROCESSES } from '../../model/apps/appRules';
 import { splitCommand, type AppSettings } from '../../model/apps/appSettings';
 import type { NamedApp } from './appFile';
 import type { AppKeys } from './schema';

@@ -1,6 +1,6 @@
 /** What a program or a coding agent is told of a deis.jsonc. */
+import { DATABASE_NODE_MB } from '../../defaults/database';
 import { APP_FILE } from '../../model/apps/appFile';
-import { DATABASE_NODE_MB } from '../../model/data/database';
 import { joinNames } from '../../model/format';
 import type { FileProposal, ProposedChange } from './proposal';
 

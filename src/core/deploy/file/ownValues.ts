@@ -1,7 +1,7 @@
 /** The values of the .env files that a deploy with the file offers to send. */
 import path from 'node:path';
+import { APP_LIMITS } from '../../defaults/apps';
 import type { NamedValue } from '../../hiding/hideValues';
-import { APP_LIMITS } from '../../model/apps/appRules';
 import { isPublicName } from '../../model/apps/buildValues';
 import { variableOf } from '../../model/data/databaseNames';
 import { messageOf } from '../../model/errors';

@@ -1,7 +1,8 @@
 /** Reads the text of a deis.jsonc, and refuses its first mistake with the line. */
 import { getNodeValue, parseTree, type JSONPath, type Node, type ParseError } from 'jsonc-parser';
 import * as v from 'valibot';
-import { APP_FILE, FILE_LIMITS } from '../../model/apps/appFile';
+import { FILE_LIMITS } from '../../defaults/deploy';
+import { APP_FILE } from '../../model/apps/appFile';
 import { invalidInput } from '../../model/errors';
 import { quoted } from '../../model/nameRules';
 import type { FolderReader } from '../../ports/programs';

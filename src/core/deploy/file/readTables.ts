@@ -1,7 +1,8 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
+import { TABLE_LIMITS } from '../../defaults/deploy';
 import { ClusterError, messageOf } from '../../model/errors';
-import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/deploys/tables';
+import { byNumbers, SKIPPED_HASH, type SqlNote, type Tables } from '../../model/deploys/tables';
 import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';

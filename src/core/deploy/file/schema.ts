@@ -3,16 +3,16 @@
  * editor completes and explains the keys. Released keys never change their meaning.
  */
 import * as v from 'valibot';
-import { FILE_LIMITS } from '../../model/apps/appFile';
-import { PATH_LIMITS, prefixProblem } from '../../model/apps/appPaths';
-import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/apps/appRules';
-import { healthCheckProblem, internalNameProblem, SETTING_LIMITS } from '../../model/apps/appSettings';
-import { furtherNameProblem, MAX_FURTHER_DATABASES } from '../../model/data/databaseNames';
+import { MAX_FURTHER_DATABASES } from '../../defaults/database';
+import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES, SETTING_LIMITS, STOP_SECONDS } from '../../defaults/apps';
+import { PATH_LIMITS } from '../../defaults/router';
+import { FILE_LIMITS, TABLE_LIMITS } from '../../defaults/deploy';
+import { prefixProblem } from '../../model/apps/appPaths';
+import { healthCheckProblem, internalNameProblem } from '../../model/apps/appSettings';
+import { furtherNameProblem } from '../../model/data/databaseNames';
 import { folderPathProblem } from '../../model/data/folders';
-import { STOP_SECONDS } from '../../model/deploys/keptPlan';
 import { quoted } from '../../model/nameRules';
 import { nearest } from '../../model/nearest';
-import { TABLE_LIMITS } from '../../model/deploys/tables';
 import { MAX_PORT } from '../../model/network';
 
 export const FILE_VERSION = 1;

@@ -1,7 +1,8 @@
 /** Finds the SQL files of an app that `init` does not cover. They run only if the user picks them. */
 import path from 'node:path';
+import { TABLE_LIMITS } from '../../defaults/deploy';
 import type { ClusterError } from '../../model/errors';
-import { byNumbers, TABLE_LIMITS, type SqlNote } from '../../model/deploys/tables';
+import { byNumbers, type SqlNote } from '../../model/deploys/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
 import { isSampleData } from '../sql/includes';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
+import { APP_LIMITS } from '../../defaults/apps';
 import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../dockerfile/parse';
 import { readPorts } from '../dockerfile/exposedPorts';
 import { findPackage, readCode, readWholeCode, type Code } from '../project/facts/code';
@@ -12,7 +13,7 @@ import { findIgnoredRequests } from '../project/facts/ignoredRequests';
 import { refuseWithoutSiblings } from '../project/facts/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicValues';
 import { findUnfetchedFiles } from '../source/unfetchedFiles';
-import { APP_LIMITS, refuse } from '../../model/apps/appRules';
+import { refuse } from '../../model/apps/appRules';
 import { invalidInput } from '../../model/errors';
 import { USE_POSTGRES } from '../../model/data/folders';
 import { joinNames } from '../../model/format';

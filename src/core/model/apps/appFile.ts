@@ -2,8 +2,6 @@
 
 export const APP_FILE = 'deis.jsonc';
 
-export const FILE_LIMITS = { bytes: 100_000, apps: 10, values: 500 } as const;
-
 /**
  * A field is one thing that the file can set. Its id is `KIND/NAME`, such as `value/API_URL` or `count/web`. The name is empty for a
  * kind that an app has only once. The ids and their texts are stored, so they never change.

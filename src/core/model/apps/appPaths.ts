@@ -1,4 +1,5 @@
 /** The setting Paths, with which an app sends a part of its address to another app. */
+import { PATH_LIMITS } from '../../defaults/router';
 import { joinNames } from '../format';
 import { lengthProblem, quoted } from '../nameRules';
 
@@ -9,8 +10,6 @@ export interface AppPath {
   /** The router removes the prefix, so that a request for `/api/notes` reaches the app as `/notes`. */
   readonly strip?: true;
 }
-
-export const PATH_LIMITS = { count: 20, prefix: 100 } as const;
 
 /** Certificate authorities and health checks ask the routers for these. */
 const RESERVED = ['/.well-known', '/health-check'];

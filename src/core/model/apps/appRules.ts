@@ -1,24 +1,7 @@
 import { domainToASCII } from 'node:url';
+import { MAX_PROCESSES } from '../../defaults/apps';
 import { invalidInput } from '../errors';
 import { joinNames, cleanText } from '../format';
-
-export const MAX_PROCESSES = 100;
-/** The agents, deis.jsonc and the packing of a folder all check these. */
-export const APP_LIMITS = {
-  typeName: 20,
-  configKey: 200,
-  configValue: 32_768,
-  /** Names and values of one app together. */
-  configBytes: 200_000,
-  command: 8_192,
-  imageName: 512,
-  /** A Dockerfile, a Procfile or an app.json. */
-  textFileBytes: 256_000,
-} as const;
-/** What a plan offers and a first release gets, so that any two nodes may die. */
-export const FIRST_WEB_PROCESSES = 3;
-/** Of the names that a plan makes. With a process type, a name must fit the 63 characters of a DNS label. */
-export const APP_NAME_LENGTH = 40;
 
 type Rule = (text: string) => string | undefined;
 

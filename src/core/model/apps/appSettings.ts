@@ -1,3 +1,4 @@
+import { SETTING_LIMITS } from '../../defaults/apps';
 import { pathsProblem, type AppPath } from './appPaths';
 
 /** What the owner has chosen for an app. Settings belong to the app, not to a release, so a rollback keeps them. */
@@ -73,15 +74,6 @@ export const internalNameProblem = (name: string): string | undefined =>
   /^[a-z][a-z\d_-]{0,62}$/.test(name) && name !== 'localhost'
     ? undefined
     : 'An internal name has up to 63 lowercase letters, digits, dashes and underscores, begins with a letter, and is not localhost.';
-
-export const SETTING_LIMITS = {
-  memoryMb: { least: 16, most: 2 ** 20 },
-  healthPath: 500,
-  buildValues: 100,
-  commands: 10,
-  allowedCallers: 100,
-  trustedProxies: 200,
-} as const;
 
 export function memoryProblem(megabytes: number): string | undefined {
   const { least, most } = SETTING_LIMITS.memoryMb;

@@ -1,3 +1,4 @@
+import { LETS_ENCRYPT_HOST, MAX_BUNDLE_BYTES } from '../../defaults/https';
 import { joinNames } from '../format';
 
 /** What is known about the certificate of one domain. Times are in milliseconds since the epoch. */
@@ -28,13 +29,10 @@ export const describeHeldRedirect = (heldFor: readonly string[]): string =>
 /** Such as 2027-03-01, in UTC. */
 export const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);
 
-export const MAX_BUNDLE_BYTES = 32_000;
 export const BUNDLE_TOO_LARGE = `A certificate with its chain and key may have at most ${MAX_BUNDLE_BYTES} bytes. Leave out all else.`;
 
 export const bundleSizeProblem = ({ length }: { readonly length: number }): string | undefined =>
   length > MAX_BUNDLE_BYTES ? BUNDLE_TOO_LARGE : undefined;
-
-export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 
 /** For sentences such as "Accept the terms of …". */
 export function authorityTitle(directory: string): string {

@@ -1,5 +1,4 @@
-/** A run is stopped after this time, as in Dokku. */
-export const JOB_HOURS = 24;
+import { JOB_HOURS } from '../../defaults/jobs';
 
 /** All times are in milliseconds since the epoch. */
 export interface JobResult {

@@ -1,4 +1,5 @@
 /** A password, paused work and maintenance. They belong to the app, so they need no release, and no rollback changes them. */
+import { MODE_LIMITS } from '../../defaults/modes';
 import { joinNames } from '../format';
 import { pathProblem } from './appPaths';
 import { formatUtc } from './jobs';
@@ -37,9 +38,6 @@ export interface ChangedModes {
   readonly links: readonly { readonly app: string; readonly url: string }[];
   readonly warnings: readonly string[];
 }
-
-/** A router's answer must fit into one buffer, together with its headers. */
-export const MODE_LIMITS = { openPaths: 20, pageBytes: 32_000 } as const;
 
 export const pausesWork = (modes: AppModes | undefined): boolean =>
   modes?.areJobsOff === true || modes?.maintenance !== undefined;

@@ -1,8 +1,9 @@
 /** What the nodes keep about the last days: the requests to each app, its log, and their own load. Times are milliseconds since the epoch. */
 
+import { KEPT_DAYS } from '../../defaults/traffic';
 import { DAY, MINUTE, SECOND } from '../measures';
 
-export const TRAFFIC_KEPT_MS = 7 * DAY;
+export const TRAFFIC_KEPT_MS = KEPT_DAYS * DAY;
 /** The app's row and its alert judge the requests of this time. */
 export const FAILURE_WINDOW_MS = 5 * MINUTE;
 /** A request is counted up to this long after its answer. */

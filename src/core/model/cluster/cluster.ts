@@ -9,12 +9,6 @@ export type PlatformName = (typeof PLATFORM_NAMES)[number];
 /** Clusters and programs of earlier versions name no platform. */
 export const platformNameOf = ({ platform }: { readonly platform?: PlatformName }): PlatformName => platform ?? 'deis';
 
-/** A quorum needs three nodes to survive a failure. More than nine would slow down consensus. */
-export const MIN_NODES = 3;
-export const MAX_NODES = 9;
-/** Two of them may fail. */
-export const GUIDE_NODES = 5;
-
 /** How the members find each other: with the guide's discovery URL, or from addresses that are written over SSH after the creation. */
 export type Bootstrap = 'discovery' | 'static';
 

@@ -1,9 +1,8 @@
 /** The weekly window in which a cluster reboots its nodes by itself. */
+import { WINDOW_HOURS } from '../../defaults/reboots';
 import { HOUR } from '../measures';
 
 export const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'] as const;
-/** No node begins its reboot later than this after the start of the window. */
-export const WINDOW_HOURS = 4;
 
 export const WEEK_MS = 7 * 24 * HOUR;
 

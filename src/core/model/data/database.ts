@@ -13,8 +13,6 @@ export const DATABASE_VARIABLE = variableOf('');
 /** New databases get the first, because SQLAlchemy refuses the second. */
 export const URL_SCHEMES = ['postgresql', 'postgres'] as const;
 export type UrlScheme = (typeof URL_SCHEMES)[number];
-/** The smallest node that can run the server. */
-export const DATABASE_NODE_MB = 1024;
 
 export interface AppDatabase {
   /** The database's id: the name of its app, or `APP.NAME` for a further database. */

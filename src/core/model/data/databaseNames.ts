@@ -1,9 +1,9 @@
 /** An app's own database has the app's name as its id, and the empty name. A further one has the id `APP.NAME`, such as `shop.cache`. */
+import { MAX_FURTHER_DATABASES } from '../../defaults/database';
 import { lengthProblem, quoted } from '../nameRules';
 
 /** With the longest name of an app, it still fits into the 64 characters of a record's name, and into PostgreSQL's 63. */
 const MAX_NAME_LENGTH = 15;
-export const MAX_FURTHER_DATABASES = 7;
 
 export const databaseIdOf = (app: string, name: string): string => (name === '' ? app : `${app}.${name}`);
 export const appOfDatabase = (id: string): string => id.replace(/\..*/s, '');

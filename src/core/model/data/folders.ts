@@ -1,16 +1,7 @@
 /** The shared folder of an app. The extension and the agent share these rules. */
+import { FOLDER_LIMITS } from '../../defaults/folders';
 import { bucketUrlProblem, bucketValueProblem, type Bucket } from './backups';
 import { joinNames } from '../format';
-
-export const FOLDER_LIMITS = {
-  ofCluster: 20,
-  path: 200,
-  /** An object's key has at most 1,024 bytes, including the folders of the bucket. */
-  fileName: 800,
-  /** The most that S3 accepts in one request. */
-  fileBytes: 5 * 2 ** 30,
-  entries: 10_000,
-} as const;
 
 /** Where the nodes on this computer have the Docker volume that they share. */
 export const LOCAL_VOLUME = '/var/lib/deis-shared';

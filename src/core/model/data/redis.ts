@@ -1,9 +1,9 @@
 /** The Redis of an app: a Valkey of its own, of which every node has a copy. */
+import { REDIS_MEMORY_MB } from '../../defaults/redis';
 import { formatSize } from '../format';
 import { quorumSize } from '../quorum';
 
 export const REDIS_VARIABLE = 'REDIS_URL';
-export const REDIS_MEMORY_MB = { least: 16, usual: 32, most: 4096 } as const;
 const NEARLY_FULL = 0.9;
 
 export interface RedisSettings {

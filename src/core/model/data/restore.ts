@@ -26,8 +26,6 @@ export interface KeptData {
   readonly contents?: Contents | undefined;
 }
 
-/** How long the data that a restore has replaced stays on the nodes. */
-export const UNDO_HOURS = 24;
 export const KEPT_ID = /^deis_(replaced|loaded)_(\d{1,15})$/;
 export const MAX_TITLE_CHARACTERS = 500;
 

@@ -34,9 +34,6 @@ export interface KeptPlan {
   readonly shown: string[];
 }
 
-/** How long a process may take to stop. */
-export const STOP_SECONDS = { usual: 30, max: 600 } as const;
-
 /** An app may have the name `constructor`. */
 export const plannedApp = (plan: Pick<KeptPlan, 'apps'> | undefined, app: string): PlannedApp | undefined =>
   plan !== undefined && Object.hasOwn(plan.apps, app) ? plan.apps[app] : undefined;

@@ -152,6 +152,3 @@ export function toRequest(tables: Tables | undefined, answer = tables?.answer): 
   const later = tables?.later?.map((each) => (applied.has(each.file) ? each : { ...each, text: '' }));
   return tables && { ...tables, later: later?.length === 0 ? undefined : later, answer };
 }
-
-/** All SQL of an app has to fit into one request. */
-export const TABLE_LIMITS = { sqlBytes: 2 ** 20, files: 1_000 } as const;

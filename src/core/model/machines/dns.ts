@@ -11,9 +11,6 @@ export interface StoredRecord extends DomainRecord {
   readonly id: number;
 }
 
-/** Resolvers drop a record after this time, so a change of the nodes counts within a minute. DigitalOcean allows 30 and more. */
-export const TTL_SECONDS = 60;
-
 export const isSameRecord = (a: DomainRecord, b: DomainRecord): boolean =>
   a.type === b.type && a.name === b.name && a.data === b.data;
 

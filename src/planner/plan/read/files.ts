@@ -1,6 +1,6 @@
 /** Reads a folder into typed data. This is all the I/O of a plan. */
 import path from 'node:path';
-import { FILE_LIMITS } from '../../../core/model/apps/appFile';
+import { FILE_LIMITS } from '../../../core/defaults/deploy';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import type { FolderReader } from '../../../core/ports/programs';
 import { baseImageOf, parseDockerfile } from '../../../core/deploy/dockerfile/parse';

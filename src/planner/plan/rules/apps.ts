@@ -1,5 +1,5 @@
 /** Names the apps of a folder, and decides which are deployed, from what, and who can reach them. */
-import { APP_NAME_LENGTH } from '../../../core/model/apps/appRules';
+import { APP_NAME_LENGTH } from '../../../core/defaults/apps';
 import { internalNameProblem } from '../../../core/model/apps/appSettings';
 import { readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
 import { isDevServer } from '../../recipe/commands';

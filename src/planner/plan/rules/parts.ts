@@ -1,5 +1,6 @@
 /** Divides a folder into the apps that it will be, and finds its own among them. */
 import path from 'node:path';
+import { FILE_LIMITS } from '../../../core/defaults/deploy';
 import type { AppFolders } from '../read/appFolders';
 import type { ActiveService, Files } from '../read/files';
 import { shortName } from '../read/roles';
@@ -8,7 +9,6 @@ import { chooseBuild, withTarget, type Build } from './builds';
 import { findNeeds, type Needs } from './needs';
 import { getsRequests, mayBeServer } from './serviceNames';
 import { hostOf } from './valueSigns';
-import { FILE_LIMITS } from '../../../core/model/apps/appFile';
 import type { Note } from '../../../core/deploy/project/frameworks/framework';
 import { describeSkipped } from '../read/skipped';
 

@@ -1,5 +1,5 @@
 /** Turns the Procfile and the services of one app into process types. */
-import { STOP_SECONDS } from '../../../core/model/deploys/keptPlan';
+import { STOP_SECONDS } from '../../../core/defaults/apps';
 import { portInCommand, readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
 import type { Service } from '../read/service';
 import { findWorker, type Offer } from './commands';

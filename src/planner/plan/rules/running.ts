@@ -1,5 +1,5 @@
 /** How an app runs: its processes, its health check and sticky sessions. */
-import { FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../../core/model/apps/appRules';
+import { FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../../core/defaults/apps';
 import { findPackage, type Sign } from '../../../core/deploy/project/facts/code';
 import { SCHEDULERS, STICKY } from '../../../core/deploy/project/frameworks/libraries';
 import { isDevServer } from '../../recipe/commands';

@@ -1,7 +1,7 @@
 /** What creates the tables of an app: its release command, or else its own SQL or script. */
 import path from 'node:path';
+import { TABLE_LIMITS } from '../../../core/defaults/deploy';
 import { APP_FILE } from '../../../core/model/apps/appFile';
-import { TABLE_LIMITS } from '../../../core/model/deploys/tables';
 import type { TableFiles } from '../../facts/tableFiles';
 import { has, type App } from './app';
 import { findInitScripts } from './initScripts';

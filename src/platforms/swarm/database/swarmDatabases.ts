@@ -1,3 +1,4 @@
+import { POSTGRES_VERSION } from '../../../core/defaults/database';
 import { databaseUrlOf } from '../../../protocol/database/apps';
 import { DATABASE_MEMORY, DATABASE_PROXY } from '../../../protocol/database/server';
 import { psqlCommand } from '../../../protocol';
@@ -19,8 +20,8 @@ export const swarmDatabases: Databases = {
   describeSetup: (nodes, isOnThisComputer) => [
     `Each of the ${nodes} nodes keeps a copy of the data. Any ${failureTolerance(nodes)} of them may fail: no acknowledged commit is lost, and writes resume within about a minute.`,
     isOnThisComputer
-      ? 'The nodes come with PostgreSQL 17, Patroni, etcd and restic. Only nodes that were created with version 0.9.0 or earlier install them now.'
-      : "Every node installs PostgreSQL 17, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.",
+      ? `The nodes come with PostgreSQL ${POSTGRES_VERSION}, Patroni, etcd and restic. Only nodes that were created with version 0.9.0 or earlier install them now.`
+      : `Every node installs PostgreSQL ${POSTGRES_VERSION}, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.`,
     'The database takes about 100 MB of memory on each node, and about 4 MB for each connection. That memory is no longer available to apps.',
   ],
   read,

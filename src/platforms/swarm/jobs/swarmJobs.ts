@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { JOB_HOURS } from '../../../core/defaults/jobs';
 import { invalidInput, notFound, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
-import { JOB_HOURS } from '../../../core/model/apps/jobs';
 import { SILENCE_MS, waitForValue } from '../../../core/steps/poll';
 import type { ScheduledJobs } from '../../../core/ports/apps';
 import { callCluster } from '../client';

@@ -6,6 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { after, describe, it } from 'node:test';
+import { KEPT_BACKUPS } from '../../../../src/core/defaults/backups';
 import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { createAppRecord, updateApp } from '../../../../src/agent/cluster/appRecord';
 import { newId } from '../../../../src/agent/cluster/recordStore';
@@ -18,7 +19,6 @@ import { backUpNow, backUpWhenDue, includeAppsInBackups } from '../../../../src/
 import { setUpBackups } from '../../../../src/agent/backups/schedule';
 import { listStoredTags, OWN_REGISTRY, REGISTRY_FOLDER, storeImage } from '../../../../src/agent/deploy/registry';
 import { runProgram } from '../../../../src/agent/system/program';
-import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import { BUILD } from '../../../unit/agent/fakes/fakeCluster';
 import { countRequests } from '../../rig/countingProxy';
 import { eventually } from '../../rig/eventually';

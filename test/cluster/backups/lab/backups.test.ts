@@ -1,9 +1,9 @@
 /** Backups with Debian's PostgreSQL, restic and Swift. ../backups.test.ts does the same on clusters. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { KEPT_BACKUPS } from '../../../../src/core/defaults/backups';
 import { Repository } from '../../../../src/agent/backups/repository';
 import { runSql } from '../../../../src/agent/database/sql';
-import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import { startS3Server } from '../../rig/s3Server';
 import { addDatabase, DEADLINE, query, restoreFrom } from './lab';
 import { connect, CONTENT, content, custom, root, sessionAppears, shop } from './shop';

@@ -1,6 +1,7 @@
 /** The hourly backup of several databases, with Debian's PostgreSQL, restic and Swift. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { KEPT_BACKUPS } from '../../../../src/core/defaults/backups';
 import { databaseRecordName } from '../../../../src/agent/cluster/databaseRecord';
 import { downloadBackup, dumpDatabase, listBackups } from '../../../../src/agent/backups/backupStreams';
 import { Repository } from '../../../../src/agent/backups/repository';
@@ -9,7 +10,6 @@ import { backUpNow, backUpWhenDue, setUpBackups } from '../../../../src/agent/ba
 import { runSql } from '../../../../src/agent/database/sql';
 import { removeFromDocker } from '../../../../src/agent/docker/api';
 import { mustRun, runProgram } from '../../../../src/agent/system/program';
-import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import type { AgentEvent } from '../../../../src/protocol';
 import { relayBucket } from '../../rig/bucketRelay';
 import { countRequests } from '../../rig/countingProxy';

@@ -1,0 +1,1 @@
+export const MAX_DRILL_NODES = 2;

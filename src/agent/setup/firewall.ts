@@ -6,6 +6,7 @@ import { DATABASE_PORTS, DATABASE_PROXY, DATABASE_SETTINGS } from '../../protoco
 import { REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../deploy/registry';
+import { readNodeKind } from '../limits/budget';
 import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';
@@ -45,6 +46,12 @@ const INTERNAL: Chain = {
 
 const PUBLIC: Chain = { table: 'nat', name: 'DEIS-PUBLIC', entry: ['PREROUTING', '-i', 'docker0'] };
 
+const PUBLISHED: Chain = {
+  table: 'mangle',
+  name: 'DEIS-PORTS',
+  entry: ['FORWARD', '-o', 'docker0', '-p', 'tcp', '--syn'],
+};
+
 const newConnections = (name: string, chain: string): Chain => ({
   table: 'mangle',
   name,
@@ -76,12 +83,22 @@ function appRules(members: readonly string[]): string[] {
   ];
 }
 
+const toPublished = (ports: string): string => `-p tcp -m conntrack --ctstate DNAT --ctorigdstport ${ports}`;
+
+/** The provider's firewall admits all droplets of the cluster, so an app could reach a process at the public address of another one. */
+const publishedRules = (ports: string): string[] => [
+  ...PRIVATE_NETWORKS.map((network) => `-s ${network} -j RETURN`),
+  `${toPublished(ports)} -j DROP`,
+];
+
 const REJECT = '-j REJECT --reject-with tcp-reset';
 
 /** Docker itself downloads what FROM and ADD name, so it must reach no app but by a public name. Swarm's own ports stay open for it: they answer no HTTP request. */
 const downloadRules = (members: readonly string[], publishedPorts: string): string[] => [
-  // A port that the owner's container has published stays open, because her registry may be there.
+  // A fixed port that the owner's container has published stays open, because her registry may be there.
   `-p tcp -o docker0 -m conntrack ! --ctstate DNAT ${REJECT}`,
+  // Docker publishes a process at every address of its node.
+  `${toPublished(publishedPorts)} ${REJECT}`,
   ...[PORTS.swarm, PORTS.gossip].map((port) => `-p tcp -m conntrack --ctorigdstport ${port} -j RETURN`),
   ...members.map((address) => `-p tcp -m conntrack --ctorigdst ${address} --ctorigdstport ${publishedPorts} ${REJECT}`),
   '-p tcp --dport 53 -j RETURN',
@@ -158,6 +175,8 @@ export async function applyFirewall(members: readonly string[]): Promise<void> {
   }
   if (existsSync(DATABASE_SETTINGS)) await applyStoreRules('DATABASE', TO_PROXY, TO_DATABASE, members);
   if (existsSync(REDIS_SETTINGS)) await applyStoreRules('REDIS', TO_REDIS_PROXY, TO_REDIS, members);
+  // A server's own firewall admits only the members' private addresses, and a local node has no other.
+  if (readNodeKind() === 'droplet') await applyChain(PUBLISHED, publishedRules(await readPublishedPorts()));
   await raiseConnectionLimit();
   await applyChain(INTERNAL, [`-p tcp -j REDIRECT --to-ports ${PORTS.router}`]).catch((error: unknown) =>
     log(`Apps can't reach each other by their internal names: ${messageOf(error)}`),

@@ -120,7 +120,8 @@ it('Sites on one cluster', { timeout: 1_200_000 }, async (story) => {
         const ports = await publishedPorts();
         const copying = folderOf({ Dockerfile: `FROM busybox\nADD http://${ports[0]}/ /www/index.html\n` });
         await assert.rejects(deploy(cluster, 'bakery', copying), /refused|reset/);
-        const script = `for url in ${ports.join(' ')} $(ls ${CALLERS_FOLDER} | grep '[.]' | sed 's/$/:8080/'); do
+        const atBridge = `$(docker ps --format '{{.Ports}}' | grep -oP ':\\d+(?=->)' | sed "s/^/$(docker network inspect bridge --format '{{(index .IPAM.Config 0).Gateway}}')/")`;
+        const script = `for url in ${ports.join(' ')} ${atBridge} $(ls ${CALLERS_FOLDER} | grep '[.]' | sed 's/$/:8080/'); do
           echo "$($1 busybox wget -T 5 -qO- http://$url 2> /dev/null)"; done
           $1 busybox wget -qO- --header 'Host: shop-api.internal' http://${INTERNAL_ROUTER.forNode} || true`;
         assert.deepEqual([...new Set(await onAll(script))].sort(), ['bread', 'rows', 'teeth']);

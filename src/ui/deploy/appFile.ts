@@ -6,7 +6,9 @@ import type { Deployment } from '../../core/deploy/flow/shared/deployment';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import type { DeployFailure } from '../../core/model/deploys/deployFailure';
 import type { Services } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { saveEditors, showLine } from '../localFiles';
+import { withProgress } from '../progress';
 
 /** `folder` is the one that was to be deployed. */
 export async function showBlamedLine(
@@ -21,15 +23,25 @@ export async function showBlamedLine(
   if (line !== undefined) await showLine(path.join(declared?.folder ?? folder, APP_FILE), line);
 }
 
-/** Does nothing if the deploy had no file. */
+/** Does nothing if the deploy had no file. A staging copy keeps its change for itself. */
 export async function editAppFile(
   { operator }: Services,
-  { declared }: Deployment,
+  { declared, request }: Deployment,
   app: string,
   edits: readonly KeyEdit[],
 ): Promise<void> {
   const key = declared?.apps.find(({ name }) => name === app)?.key;
   if (declared?.isDraft !== false || key === undefined) return;
+  const core = await operator.get();
+  const apps = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.list(request.cluster.id, signal));
+  const original = apps.find(({ id }) => id === app)?.copyOf;
+  if (original !== undefined) {
+    void showInfo(
+      `${APP_FILE} was not changed, because ${app} is a staging copy of ${original}, whose next deploy or push would apply it. If ${original} needs this change too, add it to the file.`,
+      'OK',
+    );
+    return;
+  }
   await saveEditors(declared.folder);
-  await (await operator.get()).deploys.editAppFile(declared.folder, key, edits);
+  await core.deploys.editAppFile(declared.folder, key, edits);
 }

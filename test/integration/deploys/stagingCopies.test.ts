@@ -8,12 +8,16 @@ import { parseContents } from '../../../src/agent/backups/contents';
 import { describeWithoutImage } from '../../../src/agent/backups/saveApps';
 import { readState } from '../../../src/agent/cluster/state';
 import { claimApp, savedAppOf } from '../../../src/agent/restore/cluster/beginApp';
+import { parseAppFile } from '../../../src/core/deploy/file/parse';
+import type { Command } from '../../../src/ui/calls/services';
+import { editAppFile } from '../../../src/ui/deploy/appFile';
 import { callerOf } from '../../../src/ui/deploy/forProgram';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { Target } from '../../../src/ui/target';
 import { LEFT_TO_CI } from '../../form';
 import { CLUSTER, Computer, CONTEXT, textOf, type Files, type User } from './computer';
 import { Dockerfile, open } from './declaredSite';
+import { BROKEN } from './memoryCluster';
 
 const COMPOSE = { Dockerfile, 'compose.yaml': 'services: { web: { build: ., ports: [80], deploy: { replicas: 4 } } }' };
 const OFFER = /already runs as acme\. Protect staging/;
@@ -92,6 +96,15 @@ describe('A branch is offered as a staging copy', () => {
     assert.deepEqual([await copyOf(), typeof written()], [undefined, 'string']);
   });
 
+  it('and is not asked about again when a failed deploy is repeated', async (t) => {
+    const { user } = await start(t);
+    user.commit({ ...COMPOSE, [BROKEN]: '' });
+    const answers: User = (shown) => (shown.kind === 'input' ? 'blog' : choosing('another project')(shown));
+    assert.match(textOf(await user.deploy('', answers)), DOUBT);
+    user.remove(BROKEN);
+    assert.match(textOf(await user.deploy('', answers)), /^(?![^]*already)[^]*is running at/);
+  });
+
   it('and an unrelated branch of the same clone is not asked about', LEFT_TO_CI, async (t) => {
     const { user, checkOut, deploy } = await start(t);
     checkOut('remotes/main');
@@ -153,6 +166,23 @@ describe('deis.jsonc', () => {
     assert.deepEqual([written(), await draftFor('staging')], [undefined, undefined]);
     assert.match((await draftFor('acme')) ?? '', /"count": 4/);
     assert.match(await write(() => undefined, 'acme'), /^deis\.jsonc now says what acme has/);
+  });
+
+  it("is edited by the button of production's failed deploy, but not by that of a copy's", async (t) => {
+    const { user, written, write } = await withCopy(t, 'user');
+    await write(() => undefined, 'acme');
+    const before = written() ?? assert.fail();
+    const [{ key } = assert.fail()] = parseAppFile(before).apps;
+    const fix = async (app: string) => {
+      const declared = { folder: user.folder, isDraft: false, apps: [{ name: app, key }] };
+      const deployment = { request: { cluster: user.core.snapshot() }, declared } as never;
+      const click: Command = (services) => editAppFile(services, deployment, app, [[['release'], 'migrate']]);
+      return textOf(await user.run(click, undefined, () => undefined));
+    };
+    assert.match(await fix('staging'), /deis\.jsonc was not changed, because staging is a staging copy of acme/);
+    assert.equal(written(), before);
+    await fix('acme');
+    assert.match(written() ?? '', /"release": "migrate"/);
   });
 
   it('is written from a copy once the original is destroyed, also if a new app has taken its name', async (t) => {

@@ -25,11 +25,14 @@ async function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, app,
     build: first && buildOf(first),
     hasFile: isDraft !== true,
   });
-  const { copyOf, modes } = sites.all.find(({ id }) => id === app) ?? {};
+  const own = sites.all.find(({ id }) => id === app);
+  const { copyOf, modes } = own ?? {};
   if (copyOf !== undefined)
     return { app: copyOf, isSettled: modes?.password !== undefined && modes.areJobsOff === true };
   let [original] = originalsOf(sites, sites.sure);
-  if (original === undefined && sites.possible.length > 0)
+  // An earlier try has asked already. If it has saved no file, its answer may have been yes.
+  const isAnswered = isDraft !== true && own !== undefined && staging?.usualAppOf(cluster, folder) === app;
+  if (original === undefined && sites.possible.length > 0 && !isAnswered)
     original = await staging?.chooseOriginal?.(folder, originalsOf(sites, sites.possible));
   return original === undefined ? undefined : { app: original, isSettled: false };
 }

@@ -28,6 +28,8 @@ const fileWith = (...keys: string[]) => ({
   }),
 });
 
+const COMPOSE = 'services:\n  pages:\n    build: pages\n    ports: ["80:80"]\n  api:\n    build: api\n';
+
 /** The site `shop` with the private apps `shop-api` and `shop-mail`, and the app `blog` from another repository. */
 async function twoSites(t: TestContext, { deploys = true } = {}) {
   const { cluster, computer } = await open(t, fileWith('pages', 'api', 'mail'));
@@ -144,18 +146,51 @@ describe('The site of an app', () => {
       assert.equal(cluster.record(name).modes?.password, undefined);
     });
 
-  it("is not joined by a push of the site's own file, which gets a password of its own", async (t) => {
-    const { cluster, computer, deploy, callersOf, create, destroy, set } = await twoSites(t);
+  for (const kind of ['deis.jsonc', 'Compose file']) {
+    async function withoutMail(t: TestContext) {
+      const sites = await twoSites(t, { deploys: false });
+      const { computer, deploy, destroy, set } = sites;
+      if (kind !== 'deis.jsonc') {
+        computer.remove('deis.jsonc');
+        computer.write({ 'compose.yaml': `${COMPOSE}  mail:\n    build: mail\n` });
+      }
+      await deploy(computer, 'shop');
+      await set('shop', { password: true });
+      await destroy('shop-mail');
+      return sites;
+    }
+
+    it(`is not joined by a push to a destroyed member's name, but by the deploy that is advised, with a ${kind}`, async (t) => {
+      const { cluster, computer, deploy, callersOf, create } = await withoutMail(t);
+      await create('shop-mail');
+      assert.match(textOf(await computer.push('shop-mail'), 'error'), /not a part of shop.*once as shop-mail/);
+      assert.deepEqual([callersOf('shop-api'), cluster.record('shop-mail').releases], [['shop'], []]);
+
+      await deploy(computer, 'shop-mail');
+      assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
+      assert.deepEqual(cluster.record('shop-mail').modes?.password, cluster.record('shop').modes?.password);
+      assert.equal(textOf(await computer.push('shop-mail'), 'error'), '');
+    });
+
+    it(`is not joined at its next deploy by another project under that name, with a ${kind}`, async (t) => {
+      const { cluster, computer, other, deploy, callersOf } = await withoutMail(t);
+      await deploy(other, 'shop-mail');
+      const { releases } = cluster.record('shop-mail');
+      const error = textOf(await computer.deployAsProgram('shop'), 'error');
+      assert.match(error, kind === 'deis.jsonc' ? /Take over this app/ : /^$/);
+      assert.deepEqual([callersOf('shop-api'), cluster.record('shop-mail').releases], [['shop'], releases]);
+    });
+  }
+
+  it('is not joined by a push of a single folder, which is refused only if it could open a site with a password', async (t) => {
+    const { other, callersOf, create, destroy, set } = await twoSites(t);
     await set('shop', { password: true });
     await destroy('shop-mail');
     await create('shop-mail');
-    assert.equal(textOf(await computer.push('shop-mail'), 'error'), '');
-    assert.deepEqual(callersOf('shop-api'), ['shop']);
-    const passwordOf = (app: string) => cluster.record(app).modes?.password?.text ?? assert.fail(`${app} is open.`);
-    assert.notEqual(passwordOf('shop-mail'), passwordOf('shop'));
-
-    await deploy(computer, 'shop');
-    assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
+    assert.match(textOf(await other.push('shop-mail'), 'error'), /not a part of shop/);
+    await set('shop', { password: false });
+    assert.equal(textOf(await other.push('shop-mail'), 'error'), '');
+    assert.deepEqual(callersOf('shop-mail'), []);
   });
 
   it('is whole again when the owner deploys the folder after its first app was destroyed', async (t) => {
@@ -186,9 +221,7 @@ describe('The site of an app', () => {
   it('covers the apps of a Compose file', async (t) => {
     const { computer, deploy, callersOf } = await twoSites(t, { deploys: false });
     computer.remove('deis.jsonc');
-    computer.write({
-      'compose.yaml': 'services:\n  pages:\n    build: pages\n    ports: ["80:80"]\n  api:\n    build: api\n',
-    });
+    computer.write({ 'compose.yaml': COMPOSE });
     await deploy(computer, 'shop');
     assert.deepEqual(callersOf('shop-api'), ['shop']);
   });

@@ -3,9 +3,9 @@ import { updateApp, type AppRecord } from '../../cluster/appRecord';
 import type { ModesRecord } from '../../cluster/modesRecord';
 import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { readState, type State } from '../../cluster/state';
-import { gateChangedAt, newKey } from '../../router/gates';
+import { gateChangedAt } from '../../router/gates';
 import type { ChangeKind } from '../releases/changeKind';
-import { appsOfSite, findPlan, otherAppsOf } from '../releases/keptPlans';
+import { appsOfSite, findPlan } from '../releases/keptPlans';
 
 /** What the app has of its own stays, unless it is from a backup and so may be outdated. Only a new app also takes over the pause. */
 function inherit(app: AppRecord, site: ModesRecord, origin: 'new' | 'running' | 'backup'): AppRecord {
@@ -28,13 +28,6 @@ async function findHolderOfModes({ apps }: State, site: string, joining: string)
   return undefined;
 }
 
-/** The secrets of one site open no other. The owner sets a new password, or asks for the link, to get in. */
-const withOwnSecrets = ({ password, maintenance, ...others }: ModesRecord): ModesRecord => ({
-  ...others,
-  password: password && { ...password, text: newKey() },
-  maintenance: maintenance && { ...maintenance, key: newKey() },
-});
-
 /**
  * The modes with which the processes of a change start. They may have changed during the build. An app that joins a site gets that
  * site's here, so it is covered from its first second.
@@ -51,12 +44,8 @@ export async function settleModes(
   const hasMoved = site !== name && data.build?.record?.site !== before.build?.record?.site;
   const joins = what === 'restore' || (what === 'deploy' && (isNew || hasMoved));
   const holder = joins && site !== undefined ? await findHolderOfModes(state, site, name) : undefined;
-  const isMember = members.some((each) => each === holder?.name);
-  // A push of the site's code to a new app of a destroyed one's name does not join the site, but must not open that code to visitors.
-  const runsItsCode = what === 'deploy' && otherAppsOf(state, name).some((each) => each === holder?.name);
-  if (holder?.modes === undefined || !(isMember || runsItsCode))
-    return state.apps.find((each) => each.name === name)?.modes;
-  const ofSite = isMember ? holder.modes : withOwnSecrets(holder.modes);
+  const ofSite = holder && members.includes(holder.name) ? holder.modes : undefined;
+  if (ofSite === undefined) return state.apps.find((each) => each.name === name)?.modes;
   const origin = what === 'restore' ? 'backup' : isNew ? 'new' : 'running';
   return (await updateApp(name, (app) => inherit(app, ofSite, origin))).modes;
 }

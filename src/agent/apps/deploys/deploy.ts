@@ -11,7 +11,7 @@ import type { Agent } from '../agent';
 import { buildRelease } from './buildRelease';
 import { changeApp, type Change } from '../changes/change';
 import { warnOfUploads, warnOfVolumes } from '../containers/folderMount';
-import { otherAppsOf, readPlannedApp } from '../releases/keptPlans';
+import { otherAppsOf, readPlannedApp, refuseOutsider } from '../releases/keptPlans';
 import { runningCommit } from '../releases/pushedCommits';
 import { warnOfTypes, withRelease } from '../releases/releases';
 import { describeCommit, type History } from '../../../core/model/deploys/commit';
@@ -98,6 +98,7 @@ export async function deployPush(
     if (!push.mayBegin(change.old)) return undefined;
     const planned = await readPlannedApp(input.app);
     const changes = await push.findChanges(change);
+    await refuseOutsider(change.old, changes?.record?.site, push.history.isSubtree);
     const changed = changes === undefined ? change : asIfChanged(change, changes);
     const deploy = { commit: { from: 'push', history: push.history }, tables: input.tables } as const;
     await refuseAhead(agent, stream, [proposeDeploy(change, changes, deploy)]);

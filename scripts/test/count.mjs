@@ -1,11 +1,12 @@
 /**
- * A reporter for Node's test runner: writes {"passed":n,"failed":n,"skipped":n,"failures":[…]} at the end. Suites do not count, tests
- * do. A failure is the test's title after those of its suites, and its error. `seconds` has the duration of the tests of each source file.
+ * A reporter for Node's test runner: writes {"passed":n,"failed":n,"skipped":n,"failures":[…],"skips":[…]} at the end. Suites do not
+ * count, tests do. A failure is the test's title after those of its suites, and its error.
+ * `seconds` has the duration of the tests of each source file.
  */
 import path from 'node:path';
 
 export default async function* count(source) {
-  const total = { passed: 0, failed: 0, skipped: 0, failures: [], seconds: {} };
+  const total = { passed: 0, failed: 0, skipped: 0, failures: [], skips: [], seconds: {} };
   const titles = [];
   const lastErrorLines = new Map();
   for await (const { type, data } of source) {
@@ -13,6 +14,8 @@ export default async function* count(source) {
     if (type === 'test:start') titles.splice(data.nesting, Infinity, data.name);
     if ((type === 'test:pass' || type === 'test:fail') && data.nesting === 0 && data.file !== undefined)
       total.seconds[data.file] = (total.seconds[data.file] ?? 0) + data.details.duration_ms / 1000;
+    if (type === 'test:pass' && data.skip !== undefined)
+      total.skips.push({ title: data.name, reason: typeof data.skip === 'string' ? data.skip : 'no reason is given' });
     if (data?.details?.type === 'suite') continue;
     if (type === 'test:fail') {
       total.failed += 1;

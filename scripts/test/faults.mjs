@@ -6,7 +6,6 @@
  *   --only TEXT   only what has this text in its name, such as "destroy" or "POST /v2/droplets / 500"; repeatable
  *   --only cluster   instead: breaks a Swarm cluster of real nodes for 30 minutes, or twice with --short; needs root
  *   --only redis     instead: breaks only the Redis of such a cluster for 10 minutes, or three times with --short
- *   --only drills    instead: the suites outages, nodes and data
  *   --seed N      other random moments (default 1)
  *   --lanes N     how many run at once (default: one more than there are cores)
  *   --table FILE  write the result there, as Markdown
@@ -16,7 +15,6 @@ import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { runToEnd } from '../shared/child.mjs';
 import { ROOT } from '../shared/root.mjs';
 import '../../test/electronCrypto.cjs';
 
@@ -55,12 +53,11 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   });
   const seed = readNumber('seed', values.seed);
   const lanes = readNumber('lanes', values.lanes);
-  const alone = values.only?.find((word) => ['cluster', 'redis', 'drills'].includes(word));
+  const alone = values.only?.find((word) => ['cluster', 'redis'].includes(word));
   if (alone !== undefined && (values.only.length > 1 || values.table !== undefined)) {
     console.error(`"--only ${alone}" runs alone, and prints its figures. Leave out --table and any other --only.`);
     process.exit(2);
   }
-  if (alone === 'drills') process.exit(await runToEnd(process.execPath, ['scripts/test/test.mjs', 'drills']));
   const { failed } = await runFaults({ ...values, seed, lanes });
   process.exit(failed > 0 ? 1 : 0);
 }

@@ -44,8 +44,8 @@ export async function runHostTests(
 export async function runDesktopTests() {
   const desktop = process.env.VSCODE_EXECUTABLE || findMainProgram(process.env);
   if (desktop === undefined) {
-    console.log('Skipped: no desktop VS Code was found. With VSCODE_EXECUTABLE=stable, one is downloaded.');
-    return { passed: 0, failed: 0, skipped: 1 };
+    const reason = 'no desktop VS Code was found. With VSCODE_EXECUTABLE=stable, one is downloaded.';
+    return { passed: 0, failed: 0, skipped: 1, skips: [{ reason }] };
   }
   const isWanted = (file) => path.basename(file) === 'cluster.test.ts';
   const results = await runHostTests('', { isWanted, isBuilt: true, desktop, outFolder: 'desktop' });

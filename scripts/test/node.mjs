@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Runs tests with Node's own runner: `node scripts/test/node.mjs unit|integration|practice|clients|ui [part of a path]`.
- * Integration tests run the shipped bundles in child processes; UI tests drive a real VS Code window in Chromium.
+ * Integration tests run on fakes, or run the shipped bundles in child processes. UI tests drive a real VS Code in Chromium.
  */
 import '../shared/dependencies.mjs';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -21,7 +21,6 @@ const { buildExtension, buildShards, buildTests } = await import('../build/build
 
 /** How many processes the tests on fakes share. They also wait for the disk, and the processes end at different times. */
 const SHARDS = 4;
-const SHORTCUTS = path.join(ROOT, 'test', 'unit', 'shortcuts.cjs');
 
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
@@ -41,8 +40,7 @@ export async function runNodeTests(
     return [FAILED];
   }
   if (tests.every(({ source }) => source === undefined)) {
-    const flags = process.env.DEIS_TEST_QUICK === '1' ? [`--require=${SHORTCUTS}`] : [];
-    const { seconds, ...counts } = await runBundles(tests, { ...options, flags, lanes: SHARDS, isLive: true });
+    const { seconds, ...counts } = await runBundles(tests, { ...options, lanes: SHARDS, isLive: true });
     return [{ ...counts, times: timesInShard(seconds) }];
   }
 
@@ -97,7 +95,7 @@ async function findBundles(kind, isSelected, stage) {
 }
 
 /** Without `isLive` the output comes when the runner has ended. */
-async function runBundles(tests, { within = [], env = {}, flags = [], lanes, isLive, hasOwnHome }) {
+async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnHome }) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-count-'));
   const result = path.join(folder, 'count.json');
   const report = path.join(folder, 'report');
@@ -105,7 +103,6 @@ async function runBundles(tests, { within = [], env = {}, flags = [], lanes, isL
     ...within,
     process.execPath,
     `--require=${path.join(ROOT, 'test', 'electronCrypto.cjs')}`,
-    ...flags,
     '--import',
     pathToFileURL(path.join(ROOT, 'test', 'loopbackOnly.mjs')).href,
     '--enable-source-maps',

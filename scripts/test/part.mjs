@@ -12,10 +12,9 @@ import { relativePath, ROOT } from '../shared/root.mjs';
 import { checkShellScripts } from './shellCheck.mjs';
 
 const [name, json] = process.argv.slice(2);
-const { selection = '', lanes, needs, parts, stage, files, isShort, isQuick } = JSON.parse(json);
-// test/form.ts reads these.
+const { selection = '', lanes, needs, parts, stage, files, isShort } = JSON.parse(json);
+// test/form.ts reads this.
 if (isShort) process.env.DEIS_TEST_SHORT = '1';
-if (isQuick) process.env.DEIS_TEST_QUICK = '1';
 
 /** A step names its `stage`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {

@@ -1,11 +1,10 @@
 /**
- * Turns the words of the command line into a plan: {steps, notes, isRecorded}. A step is a stage of suites.mjs, or one like it, with the `options`
+ * Turns the words of the command line into a plan: {steps, notes, isRecorded, isQuiet}. A step is a stage of suites.mjs, or one like it, with the `options`
  * for part.mjs.
  */
 import path from 'node:path';
 import { globSync } from '../shared/files.mjs';
 import { relativePath, ROOT } from '../shared/root.mjs';
-import { successorOf } from './formerNames.mjs';
 import { stageOf, STAGES } from './suites.mjs';
 
 const SUITES = [...new Set(STAGES.map(({ suite }) => suite))];
@@ -26,30 +25,24 @@ const isOnDebian = (need) => need !== 'clients' && need !== 'wine' && !need.incl
 const RECORDED = ['release', 'suite'];
 
 /** These runs leave the long forms of tests to the release list (test/form.ts). */
-const SHORT = ['quick', 'ci', 'rest'];
+const SHORT = ['quick', 'ci'];
 
 const SETS = {
   quick: ({ inNpmTest }) => inNpmTest,
-  rest: ({ inCi, inNpmTest }) => inCi && !inNpmTest,
   ci: ({ inCi }) => inCi,
   release: ({ inRelease }) => inRelease,
   all: ({ needs }) => needs.every(isOnDebian),
-  drills: ({ suite }) => ['outages', 'nodes', 'data'].includes(suite),
 };
 
 function findStages(name) {
   const found = STAGES.filter((stage) => stage.suite === name || stage.name === name);
-  if (found.length > 0) return found;
-  const successor = successorOf(name);
-  if (successor === undefined) throw new Error(`There is no suite "${name}". The suites: ${SUITES.join(', ')}.`);
-  return findStages(successor);
+  if (found.length === 0) throw new Error(`There is no suite "${name}". The suites: ${SUITES.join(', ')}.`);
+  return found;
 }
 
 /** Undefined if the words name no suites. */
 function pickStages([first = 'quick', ...others]) {
   if (first === 'suite' && others.length > 0) return [...new Set(others.flatMap(findStages))];
-  // Nearly any change can break any suite, so the range of `test:changed` selects them all.
-  if (first === 'changed' && others.length === 1) return STAGES.filter(SETS.release);
   return others.length === 0 && Object.hasOwn(SETS, first) ? STAGES.filter(SETS[first]) : undefined;
 }
 
@@ -77,13 +70,18 @@ function planPart(part, selection) {
 function planParts(words) {
   const parts = PARTS.filter((part) => words.includes(part));
   const [selection = '', ...unknown] = words.filter((word) => !PARTS.includes(word));
-  if (parts.length === 0 || unknown.length > 0 || ['quick', 'rest', 'drills', 'all'].includes(selection))
-    throw new Error(USAGE);
+  if (parts.length === 0 || unknown.length > 0 || ['quick', 'all'].includes(selection)) throw new Error(USAGE);
   const notes = parts.map((part) => `${part}: ${selection === '' ? 'all files' : `what "${selection}" selects`}`);
   return { steps: parts.flatMap((part) => planPart(part, selection)), notes };
 }
 
 const describeStep = ({ suite, name, needs }) => `  ${suite.padEnd(10)}${name.padEnd(18)}${needs.join(', ')}`.trimEnd();
+
+function describeLeftOut() {
+  const names = STAGES.filter(({ inCi, inNpmTest }) => inCi && !inNpmTest).map(({ name }) => name);
+  return `These stages take longer, and are left to .ci/run: ${names.join(', ')}.
+All other stages run only for a release or on request. CONTRIBUTING.md has the commands.`;
+}
 
 /**
  * Of the stages that `findPassed` names, `release` repeats only what every run of CI has. Throws an error for the user if the
@@ -99,8 +97,9 @@ export function makePlan(words, shard, findPassed = () => []) {
   const isShort = SHORT.includes(list);
   const steps = share
     .filter(({ name, inCi }) => inCi || !passed.includes(name))
-    .map((stage) => toStep(stage, { isShort: isShort || passed.includes(stage.name), isQuick: list === 'quick' }));
+    .map((stage) => toStep(stage, { isShort: isShort || passed.includes(stage.name) }));
   const notes = [describeStep({ suite: 'Suite', name: 'Stage', needs: ['Needs'] }), ...steps.map(describeStep)];
   if (passed.length > 0) notes.push(`Passed earlier for this release: ${passed.join(', ')}.`);
-  return { steps, notes, isRecorded: RECORDED.includes(words[0]) };
+  if (list === 'quick') notes.push(describeLeftOut());
+  return { steps, notes, isRecorded: RECORDED.includes(list), isQuiet: list === 'quick' };
 }

@@ -1,7 +1,8 @@
 /**
- * The results of a test run, one for each thing that can run alone: {passed, failed, skipped, failures?, files?, times?}. `files`
- * names the test files, relative to the checkout, with which it can run again. times.mjs describes `times`.
+ * The results of a test run, one for each thing that can run alone: {passed, failed, skipped, failures?, skips?, files?, times?}.
+ * A skip is {reason, title?}. `files` names the test files, relative to the checkout, with which it can run again. times.mjs describes `times`.
  */
+import { stripVTControlCharacters } from 'node:util';
 import { stageOf } from './suites.mjs';
 
 const MAX_FAILURE_LENGTH = 1000;
@@ -11,7 +12,7 @@ export const FAILED = { passed: 0, failed: 1, skipped: 0 };
 /** The result of tests that this machine can't run. CI must run them. */
 export function skipped(reason) {
   console.log(`Skipped: ${reason}`);
-  return process.env.CI === 'true' ? FAILED : { passed: 0, failed: 0, skipped: 1 };
+  return process.env.CI === 'true' ? FAILED : { passed: 0, failed: 0, skipped: 1, skips: [{ reason }] };
 }
 
 export function addUp(results) {
@@ -19,12 +20,30 @@ export function addUp(results) {
   return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
 }
 
+export const describeCounts = ({ passed, failed, skipped }) =>
+  `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
+
 /** One line for each failed test. */
 export function describeFailures({ step, files, failed, failures = [] }) {
   if (failed === 0) return [];
   if (failures.length === 0) return [[step, ...(files ?? [])].join(' ')];
   return failures.map((text) => `${step}: ${text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH)}`);
 }
+
+/** One line for each reason for which a step has skipped something. */
+export function describeSkips({ step, skips = [] }) {
+  return [...new Set(skips.map(({ reason }) => reason))].map((reason) => {
+    const titles = skips.flatMap((skip) => (skip.reason === reason ? (skip.title ?? []) : []));
+    if (titles.length === 0) return `${step}: ${reason}`;
+    return `${step}, "${titles[0]}"${titles.length > 1 ? ` and ${titles.length - 1} more` : ''}: ${reason}`;
+  });
+}
+
+/** The output of a step without the lines of its passed tests and of its groups, which Node and mocha mark alike. */
+export const withoutPasses = (output) =>
+  stripVTControlCharacters(output)
+    .replace(/^ *[✔▶] .*\n/gm, '')
+    .replace(/\n{3,}/g, '\n\n');
 
 /**
  * Runs each failed file once more if its stage allows that, one after the other. `run` resolves with the new results. Returns the results

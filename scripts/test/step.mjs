@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measure } from '../shared/meter.mjs';
-import { addUp, FAILED } from './results.mjs';
+import { addUp, describeCounts, FAILED, withoutPasses } from './results.mjs';
 
 const PART = fileURLToPath(new URL('part.mjs', import.meta.url));
 const running = new Set();
@@ -20,12 +20,17 @@ function end(child, signal = 'SIGTERM') {
 
 export const endSteps = (signal) => running.forEach((child) => end(child, signal));
 
-/** Resolves with {results, time}. A step that ends without results has failed. Without `isLive` its output comes when it has ended. */
-export async function runStep(step, isLive) {
+/**
+ * Resolves with {results, time}. A step that ends without results has failed. Without `isLive` its output comes when it has ended,
+ * and with `isQuiet` only if it has failed.
+ */
+export async function runStep(step, { isLive, isQuiet }) {
   const { name } = step;
-  const { value, wall, cpu } = await measure((within) => runProcess(within, step, isLive));
+  const { value, wall, cpu } = await measure((within) => runProcess(within, step, isLive && !isQuiet));
   const counts = addUp(value.results);
-  console.log(`== ${name}: ${counts.passed} passed, ${counts.failed} failed in ${wall.toFixed(1)} s`);
+  if (value.output !== '' && (!isQuiet || counts.failed > 0))
+    console.log(`\n== ${name}\n${isQuiet ? withoutPasses(value.output) : value.output}`);
+  console.log(`== ${name}: ${value.results.length === 0 ? 'done' : describeCounts(counts)} in ${wall.toFixed(1)} s`);
   return {
     results: value.results.map((result) => ({ ...result, step: name })),
     time: { name, wall, cpu: cpu && cpu + value.machineSeconds },
@@ -58,7 +63,6 @@ async function runProcess(within, step, isLive) {
   await Promise.race([closed, sleep(2000, undefined, { ref: false })]);
   for (const stream of [child.stdout, child.stderr]) stream?.destroy();
   running.delete(child);
-  if (!isLive) process.stdout.write(`\n== ${name}\n${Buffer.concat(output)}`);
   if (reported === undefined) console.log(`${name} ended with ${signal ?? `exit code ${code}`} before its tests did.`);
-  return reported ?? { results: [FAILED], machineSeconds: 0 };
+  return { results: [FAILED], machineSeconds: 0, ...reported, output: Buffer.concat(output).toString() };
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Runs suites of suites.mjs, and ends with the line `N passed, N failed`, whatever happens.
- *   npm test                        the quick tests that run on any system
+ *   npm test                        the quick tests that run on any system. It prints only what has failed or was skipped.
  *   npm test -- ci                  the list of every run
  *   npm test -- release             the release list. Of what has passed, it repeats only the list of every run.
  *   npm run test:suite -- NAME…     these suites or stages
@@ -13,7 +13,7 @@
  */
 import { findPassed, noteOutcome, outcomeOf, readCheckout } from './passed.mjs';
 import { makePlan } from './plan.mjs';
-import { addUp, describeFailures, inLanes, retryFailed } from './results.mjs';
+import { addUp, describeCounts, describeFailures, describeSkips, inLanes, retryFailed } from './results.mjs';
 import { endSteps, runStep } from './step.mjs';
 import { stageOf } from './suites.mjs';
 import { reportTimes } from './times.mjs';
@@ -26,7 +26,7 @@ const STEPS_AT_ONCE = 2;
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 
 /** With one of these variables, a test runs only a part of itself. */
-const SELECTORS = ['DEIS_TEST_STEP', 'DEIS_TEST_OUTAGE', 'DEIS_TEST_PROJECTS', 'DEIS_TEST_SHORT', 'DEIS_TEST_QUICK'];
+const SELECTORS = ['DEIS_TEST_STEP', 'DEIS_TEST_OUTAGE', 'DEIS_TEST_PROJECTS', 'DEIS_TEST_SHORT'];
 
 const checkout = readCheckout();
 let results = [];
@@ -36,16 +36,16 @@ const stepTimes = [];
 let isStopped = false;
 
 function printSummary(code) {
-  reportTimes(fileTimes, stepTimes);
+  reportTimes(fileTimes, stepTimes, plan?.isQuiet);
   const total = addUp(results);
   if (code !== 0 && total.failed === 0) total.failed = 1;
   const indent = (lines) => lines.map((line) => `\n  ${line}`).join('');
+  const skips = results.flatMap(describeSkips);
+  if (skips.length > 0) console.log(`\nSkipped:${indent(skips)}`);
   for (const result of flaky) console.log(`\nflaky: ${result.files.join(' ')}${indent(describeFailures(result))}`);
   const failures = results.flatMap(describeFailures);
   if (failures.length > 0) console.log(`\nFailed:${indent(failures)}`);
-  console.log(
-    `\n${total.passed} passed, ${total.failed} failed${total.skipped > 0 ? `, ${total.skipped} skipped` : ''}`,
-  );
+  console.log(`\n${describeCounts(total)}`);
 }
 
 function usualLanes(part, isAlone) {
@@ -58,7 +58,7 @@ function usualLanes(part, isAlone) {
 async function run(step, { isAlone, isLive = isAlone }) {
   if (isStopped) return [];
   const lanes = step.lanes ?? usualLanes(step.part, isAlone);
-  const outcome = await runStep({ ...step, options: { lanes, ...step.options } }, isLive);
+  const outcome = await runStep({ ...step, options: { lanes, ...step.options } }, { isLive, isQuiet: plan.isQuiet });
   stepTimes.push(outcome.time);
   fileTimes.push(...outcome.results.flatMap(({ times = [] }) => times));
   return outcome.results;
@@ -116,7 +116,7 @@ async function runSteps(planned) {
   const steps = planned.filter((step) => isBuilt || !needBuild.includes(step));
 
   const shared = steps.filter(({ isShared }) => isShared);
-  if (shared.length > 1) {
+  if (shared.length > 1 && !plan.isQuiet) {
     const names = shared.map(({ name }) => name).join(', ');
     console.log(`\n${names}: ${STEPS_AT_ONCE} at a time; the output of all but the first comes when they end.`);
   }
@@ -155,6 +155,8 @@ if (!isListing) {
     });
   }
   await import('../shared/dependencies.mjs');
+  if (plan.isQuiet)
+    console.log('\nEach stage reports when it ends. Together they take up to three minutes on two cores.');
   await runSteps(plan.steps);
   if (isRetrying) ({ results, flaky } = await retryFailed(results, runAgain));
   noteSecondTries();

@@ -23,13 +23,13 @@ export function describeTimes(title, times) {
   ];
 }
 
-/** Prints the times of the files and of the steps that ran them, and saves all of them. */
-export function reportTimes(files, steps) {
+/** Saves the times of the files and of the steps that ran them, and prints their tables unless `isQuiet`. */
+export function reportTimes(files, steps, isQuiet) {
   if (steps.length === 0) return;
   const total = process.uptime();
   fs.mkdirSync(path.dirname(path.join(ROOT, FILE)), { recursive: true });
   const all = { total, steps: slowestFirst(steps), files: slowestFirst(files) };
   fs.writeFileSync(path.join(ROOT, FILE), `${JSON.stringify(all, undefined, 2)}\n`);
-  const lines = [...describeTimes('File or check', files), ...describeTimes('Step', steps)];
+  const lines = isQuiet ? [] : [...describeTimes('File or check', files), ...describeTimes('Step', steps)];
   console.log(`${lines.join('\n')}\nThe run took ${(total / 60).toFixed(1)} minutes. All times are in ${FILE}.`);
 }

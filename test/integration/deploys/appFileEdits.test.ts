@@ -4,12 +4,11 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
-import { LEFT_TO_CI } from '../../form';
 import { answering, askedIn, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN, CRASHES } from './memoryCluster';
 import { API, APPLY, CODE, deployed, Dockerfile, fileOf, open, PAGES, withEnv } from './declaredSite';
 
-describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
+describe('An edit of deis.jsonc', () => {
   const EDIT = {
     redis: true,
     health: '/ready',
@@ -178,7 +177,7 @@ describe('An edit of deis.jsonc', LEFT_TO_CI, () => {
   });
 });
 
-describe('A removed or reverted part of deis.jsonc', LEFT_TO_CI, () => {
+describe('A removed or reverted part of deis.jsonc', () => {
   it('does not put a private app in the place of the first one', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write({

@@ -1,7 +1,6 @@
 /** An app's data belongs to its name, which follows from its key in deis.jsonc. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LEFT_TO_CI } from '../../form';
 import { answering, textOf, type Files } from './computer';
 import { API, APPLY, CODE, deployed, open, PAGES } from './declaredSite';
 import { CRASHES } from './memoryCluster';
@@ -10,7 +9,7 @@ const fileOf = (apps: object): Files => ({ 'deis.jsonc': JSON.stringify({ apps }
 const STAGES = 'FROM busybox AS api\nEXPOSE 80\nCMD ["a"]\nFROM busybox AS pages\nEXPOSE 80\nCMD ["b"]\n';
 const pages = { ...PAGES, paths: { '/api': 'backend' } };
 
-describe('The key of an app with data', LEFT_TO_CI, () => {
+describe('The key of an app with data', () => {
   it('is not changed by a program, and the window says first that the app would start empty', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write(fileOf({ pages, backend: API }));

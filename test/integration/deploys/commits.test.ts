@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
-import { LEFT_TO_CI, sample } from '../../form';
 import { answering, askedIn, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -25,7 +24,7 @@ const WAYS = {
   deploy: (who: Computer) => who.deployAsProgram('shop'),
 };
 
-for (const [way, release] of sample(Object.entries(WAYS), 2))
+for (const [way, release] of Object.entries(WAYS))
   describe(`After a colleague's ${way},`, () => {
     async function overtaken(t: TestContext) {
       const all = await team(t);
@@ -94,7 +93,7 @@ describe("A program's deploy after a branch was deployed from a folder, and then
   });
 });
 
-describe('A deploy from the window', LEFT_TO_CI, () => {
+describe('A deploy from the window', () => {
   it('names its commit, and its uncommitted changes', async (t) => {
     const { ann, summary } = await team(t);
     // The first deploy has written deis.jsonc.
@@ -137,7 +136,7 @@ describe('A deploy from the window', LEFT_TO_CI, () => {
   });
 });
 
-describe('A push after a fix was deployed from the window, and then amended,', LEFT_TO_CI, () => {
+describe('A push after a fix was deployed from the window, and then amended,', () => {
   it('is released with a warning', async (t) => {
     const { ann, live } = await team(t);
     await ann.push('shop');
@@ -158,7 +157,7 @@ describe('A push after a fix was deployed from the window, and then amended,', L
   });
 });
 
-describe('A push that another change overtakes', LEFT_TO_CI, () => {
+describe('A push that another change overtakes', () => {
   /** Runs `work` when the hook has packed its commit for the first time. */
   function oncePacked(work: () => unknown) {
     const due = [work];

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { LEFT_TO_CI } from '../../form';
 import { ALL, textOf, type Files, type User } from './computer';
 import { askedAboutSql, deployWithSql, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
@@ -73,7 +72,7 @@ for (const [writesAppFile, how] of WAYS) {
     });
   });
 
-  describe(`A later SQL file, ${how},`, LEFT_TO_CI, () => {
+  describe(`A later SQL file, ${how},`, () => {
     for (const folder of ['', 'db/'])
       it(`is named and offered beside ${folder}schema.sql`, async (t) => {
         const site = await deployWithSql(t, { [`${folder}schema.sql`]: SCHEMA['schema.sql'] }, writesAppFile);
@@ -179,7 +178,7 @@ for (const [writesAppFile, how] of WAYS) {
   });
 }
 
-describe('With deis.jsonc,', LEFT_TO_CI, () => {
+describe('With deis.jsonc,', () => {
   it('an included file of rows runs in its place if "sql" lists it', async (t) => {
     const { first } = await deployWithSql(t, {
       'db/init.sql': 'CREATE TABLE users (id int);\n\\ir rows.sql\nSELECT 1;',

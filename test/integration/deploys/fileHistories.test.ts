@@ -7,7 +7,7 @@ import { describe, it } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/appRecord';
 import { rollBack } from '../../../src/ui/apps/rollBack';
 import { createRandom } from '../../faults/random.mjs';
-import { IS_LONG, LEFT_TO_CI } from '../../form';
+import { IS_LONG } from '../../form';
 import { CLUSTER, CONTEXT, textOf, type Computer, type Shown } from './computer';
 import type { MemoryCluster } from './memoryCluster';
 import { fileWith, staging } from './staging';
@@ -235,7 +235,7 @@ const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' }
 
 describe('A history of one file under two names replaces nothing of the user without her answer', onPosix, () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++)
-    it(`with seed ${seed}`, LEFT_TO_CI, async (t) => {
+    it(`with seed ${seed}`, async (t) => {
       const first = { env: { PAY_URL: 'one' }, workers: 1, generates: seed % 3 !== 0, migrates: true };
       const { cluster, computer } = await staging(t, siteOf(first));
       await computer.deployAsProgram('shop');

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createRandom } from '../../faults/random.mjs';
-import { IS_LONG, sample } from '../../form';
+import { IS_LONG } from '../../form';
 import { Computer, textOf, type Shown, type User } from './computer';
 import { MemoryCluster } from './memoryCluster';
 import { APPS, PARTS, Project, type Part } from './project';
@@ -217,7 +217,7 @@ const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' }
 
 describe('A history of deploys changes only what the user was shown', onPosix, () => {
   const seeds = Array.from({ length: HISTORIES }, (_, index) => FIRST_SEED + index);
-  for (const seed of sample([...new Set([...seeds, ...RARE_SEEDS])], 8))
+  for (const seed of [...new Set([...seeds, ...RARE_SEEDS])])
     it(`with seed ${seed}`, async (t) => {
       const history = new History(t, await MemoryCluster.start(t), createRandom(seed));
       await history.begin();

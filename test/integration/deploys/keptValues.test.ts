@@ -10,7 +10,6 @@ import { fitsAnyAddress } from '../../../src/core/deploy/file/anyAddress';
 import { appsRow } from '../../../src/ui/apps/appRows';
 import { addDomain } from '../../../src/ui/router/domains';
 import { Target } from '../../../src/ui/target';
-import { LEFT_TO_CI, sample } from '../../form';
 import { answering, askedIn, CLUSTER, CONTEXT, textOf, type User } from './computer';
 import { APPLY } from './declaredSite';
 import type { MemoryCluster } from './memoryCluster';
@@ -21,7 +20,7 @@ const GENERATE = { generate: true };
 const withValues = (env: object): object => ({ ...MAIN, env });
 const firstButton: User = ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined);
 
-for (const by of sample(['push', 'program'] as const, 2))
+for (const by of ['push', 'program'] as const)
   describe(`A deploy by a ${by}`, () => {
     it('keeps a value that was set, changed or removed, and names it', async (t) => {
       const { computer, release } = await staging(t, withValues({ PAY_URL: LIVE, HOOK: 'a', MODE: 'a' }));
@@ -156,7 +155,7 @@ describe('A secret that was removed from the app', () => {
   });
 });
 
-describe('A value with the address of an app', LEFT_TO_CI, () => {
+describe('A value with the address of an app', () => {
   const at = (path: string) => ({ CALLBACK_URL: `\${{site.url}}${path}`, OWN_URL: `\${{site.url}}${path}` });
 
   it("follows a new domain although a push has added it, and stays the file's", async (t) => {
@@ -240,7 +239,7 @@ describe('A value with the address of an app', LEFT_TO_CI, () => {
   });
 });
 
-describe('A count in the file', LEFT_TO_CI, () => {
+describe('A count in the file', () => {
   const workers = (count: number) => ({ processes: { worker: { command: 'work', count } } });
 
   it('applies when it is edited, unless the type was scaled to 0', async (t) => {

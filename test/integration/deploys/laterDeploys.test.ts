@@ -1,7 +1,6 @@
 /** Single cases of later deploys without deis.jsonc that `histories.test.ts` does not make up. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { LEFT_TO_CI } from '../../form';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 
@@ -28,7 +27,7 @@ async function deployed(t: TestContext, files: Files) {
 
 const onlyCode = () => answering('Deploy Only the Code');
 
-describe('A deploy of several apps', LEFT_TO_CI, () => {
+describe('A deploy of several apps', () => {
   it('says which run the new code if a later one does not start', async (t) => {
     const { computer, codes } = await deployed(t, WITH_API);
     computer.write({ ...code(2), [CRASHES]: '' });
@@ -86,7 +85,7 @@ describe('A deploy of several apps', LEFT_TO_CI, () => {
   });
 });
 
-describe('What is built', LEFT_TO_CI, () => {
+describe('What is built', () => {
   const STAGED = {
     Dockerfile: dockerfileOf('Dockerfile', ['live', 'debugging']),
     'compose.yaml': 'services:\n  web: { build: { context: ., target: "${STAGE:-}" }, ports: [80] }',

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { SchemaAdapter } from '../../../src/agent/database/dumps/adaptSchema';
-import { LEFT_TO_CI } from '../../form';
 import { textOf, type Files } from './computer';
 import { CRASHES } from './memoryCluster';
 import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
@@ -189,7 +188,7 @@ describe('A new SQL file', () => {
   });
 });
 
-describe('A new SQL file beside migrations that were not run', LEFT_TO_CI, () => {
+describe('A new SQL file beside migrations that were not run', () => {
   const WITH_ADMIN = {
     'migrations/001_users.sql': "CREATE TABLE users (id int, password text); INSERT INTO users VALUES (1, 'a');",
   };
@@ -215,7 +214,7 @@ describe('A new SQL file beside migrations that were not run', LEFT_TO_CI, () =>
   });
 });
 
-describe('A migration whose title ends like that of a downward one', LEFT_TO_CI, () => {
+describe('A migration whose title ends like that of a downward one', () => {
   for (const writesAppFile of [false, true])
     it(`is offered, unless it undoes another${writesAppFile ? ', with deis.jsonc' : ''}`, async (t) => {
       const { computer, applied, deploy } = await deployWithSql(t, USERS, writesAppFile);

@@ -24,7 +24,6 @@ import { runLine } from '../../../src/agent/terminal/session';
 import { healthsOf } from '../../../src/ui/apps/appProcesses';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { Target } from '../../../src/ui/target';
-import { LEFT_TO_CI } from '../../form';
 import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type Shown } from './computer';
 import { API, CODE, fileOf, open, PAGES } from './declaredSite';
@@ -125,7 +124,7 @@ describe('A password', () => {
     assert.deepEqual(await works(), [false, false]);
   });
 
-  it('covers the first app again if that alone is destroyed and deployed anew', LEFT_TO_CI, async (t) => {
+  it('covers the first app again if that alone is destroyed and deployed anew', async (t) => {
     const { computer, set, modesOf } = await start(t);
     const { modes } = await set({ password: true });
     await computer.core.apps.destroy(CLUSTER, 'shop', CONTEXT);
@@ -309,7 +308,7 @@ describe('The modes', () => {
     ['shop-api', 'shop'],
     ['shop', 'shop-api'],
   ] as const)
-    it(`of today's site cover ${name} when it is restored from an earlier backup`, LEFT_TO_CI, async (t) => {
+    it(`of today's site cover ${name} when it is restored from an earlier backup`, async (t) => {
       const { cluster, computer, deis, modesOf } = await start(t, { isDeployed: false });
       computer.write(fileOf({ database: false, env: {} }));
       await computer.deployAsProgram('shop');
@@ -373,13 +372,13 @@ describe('A folder that runs, and is deployed under a second name', () => {
     assert.equal(modesOf('shop'), undefined);
   });
 
-  it('says what its pages need if they call an API at an address of its own', LEFT_TO_CI, async (t) => {
+  it('says what its pages need if they call an API at an address of its own', async (t) => {
     const { computer } = await withSecondName(t);
     computer.write(fileOf({ public: true }));
     assert.match(textOf(await computer.deployFromRow('staging', firstButton), 'dialog'), /must send cookies/);
   });
 
-  it('keeps the password that it has already, and is still offered the pause', LEFT_TO_CI, async (t) => {
+  it('keeps the password that it has already, and is still offered the pause', async (t) => {
     const { computer, set, modesOf, works } = await withSecondName(t);
     const { modes } = await set({ password: true }, 'staging');
     await computer.deployFromRow('staging', firstButton);
@@ -395,13 +394,13 @@ describe('A folder that runs, and is deployed under a second name', () => {
     assert.deepEqual([cluster.builds, cluster.running('staging')], [builds, undefined]);
   });
 
-  it('is public by the second button', LEFT_TO_CI, async (t) => {
+  it('is public by the second button', async (t) => {
     const { computer, modesOf, works } = await withSecondName(t);
     await computer.deployFromRow('staging', answering('Deploy', 'Public Site'));
     assert.deepEqual([modesOf('staging'), await works('staging-api')], [undefined, [true, true]]);
   });
 
-  it('is known by its history under any name, and another project is not taken for it', LEFT_TO_CI, async (t) => {
+  it('is known by its history under any name, and another project is not taken for it', async (t) => {
     const { cluster, computer } = await open(t, FILES);
     computer.commit();
     await computer.deployAsProgram('live');

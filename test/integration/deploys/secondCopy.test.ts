@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
-import { LEFT_TO_CI } from '../../form';
 import { answering, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
 import { CODE, Dockerfile, fileOf, open } from './declaredSite';
 
@@ -59,19 +58,19 @@ describe('A second copy of a site with an internal name', () => {
     assert.ok(cluster.running('staging-api'));
   });
 
-  it('is refused if a server depends on that service, and no value leads there', LEFT_TO_CI, async (t) => {
+  it('is refused if a server depends on that service, and no value leads there', async (t) => {
     const { computer } = await deployed(t, composeWith('depends_on: [api]'));
     assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
   });
 
-  it('is refused by a push if its worker could call that name', LEFT_TO_CI, async (t) => {
+  it('is refused by a push if its worker could call that name', async (t) => {
     const { computer } = await deployed(t, lone({ internalName: 'web', processes: { worker: { command: 'work' } } }));
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
 
     assert.match(textOf(await computer.push('staging'), 'error'), REFUSAL);
   });
 
-  it('is refused if it is a single web app, whose server may call itself by that name', LEFT_TO_CI, async (t) => {
+  it('is refused if it is a single web app, whose server may call itself by that name', async (t) => {
     const { computer, names } = await deployed(t, lone({ internalName: 'web' }));
 
     assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
@@ -79,7 +78,7 @@ describe('A second copy of a site with an internal name', () => {
     assert.deepEqual(names(), ['shop']);
   });
 
-  it('is told that the cure also takes the name from the first copy', LEFT_TO_CI, async (t) => {
+  it('is told that the cure also takes the name from the first copy', async (t) => {
     const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
     assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), /loses the name.*http:\/\/shop\.internal/);
 
@@ -89,7 +88,7 @@ describe('A second copy of a site with an internal name', () => {
     assert.equal(settings('shop').internalName, null);
   });
 
-  it('gets no new code in any of its apps if it runs already, until the cure', LEFT_TO_CI, async (t) => {
+  it('gets no new code in any of its apps if it runs already, until the cure', async (t) => {
     const { cluster, computer } = await deployed(t, { ...CODE, ...fileOf() });
     await computer.deployAsProgram('staging');
     computer.write({ ...NAMED, 'client/code': '2', 'server/code': '2' });
@@ -107,7 +106,7 @@ describe('A second copy of a site with an internal name', () => {
 });
 
 describe('Another Compose project with the same names of services', () => {
-  it('goes live if its pages only depend on their API', LEFT_TO_CI, async (t) => {
+  it('goes live if its pages only depend on their API', async (t) => {
     const { cluster } = await deployed(t, COMPOSE);
     const pages = { 'client/package.json': '{ "dependencies": { "next": "15" } }' };
     const blog = new Computer(t, cluster, { ...composeWith('depends_on: [api]'), ...pages });

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
-import { IS_LONG, sample } from '../../form';
+import { IS_LONG } from '../../form';
 import { ObservedCluster } from '../promise/observedCluster';
 import { listProjects, type StoredProject } from '../promise/projects';
 import { textOf } from './computer';
@@ -26,9 +26,8 @@ describe(
     const wanted = process.env['DEIS_TEST_CASES'] ?? '';
     // Django's allowed hosts have every name of the app.
     const isInShortForm = (name: string, index: number): boolean => index % 80 === 0 || name === 'plans/photos';
-    for (const project of sample(
-      listProjects().filter(({ name }, index) => name.includes(wanted) && (IS_LONG || isInShortForm(name, index))),
-      8,
+    for (const project of listProjects().filter(
+      ({ name }, index) => name.includes(wanted) && (IS_LONG || isInShortForm(name, index)),
     ))
       it(project.name, async (t) => {
         const written: unknown[] = [];

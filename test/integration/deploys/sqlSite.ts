@@ -4,7 +4,6 @@ import type { ApplySchema } from '../../../src/agent/apps/sql/schemaOptions';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
-import { sample } from '../../form';
 import { answering, askedIn, Computer, type Files, type Shown } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -93,10 +92,7 @@ export const askedAboutSql = (shown: readonly Shown[]): Shown[] =>
   askedIn(shown).filter(({ text }) => /sql/i.test(text));
 
 /** A user gets deis.jsonc at the first deploy, unless she leaves it out. */
-export const WAYS = sample(
-  [
-    [true, 'with the written deis.jsonc'],
-    [false, 'without deis.jsonc'],
-  ] as const,
-  2,
-);
+export const WAYS = [
+  [true, 'with the written deis.jsonc'],
+  [false, 'without deis.jsonc'],
+] as const;

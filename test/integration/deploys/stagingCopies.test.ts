@@ -14,7 +14,6 @@ import { editAppFile } from '../../../src/ui/deploy/appFile';
 import { callerOf } from '../../../src/ui/deploy/forProgram';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { Target } from '../../../src/ui/target';
-import { LEFT_TO_CI } from '../../form';
 import { CLUSTER, Computer, CONTEXT, textOf, type Files, type User } from './computer';
 import { Dockerfile, open } from './declaredSite';
 import { BROKEN } from './memoryCluster';
@@ -105,7 +104,7 @@ describe('A branch is offered as a staging copy', () => {
     assert.match(textOf(await user.deploy('', answers)), /^(?![^]*already)[^]*is running at/);
   });
 
-  it('and an unrelated branch of the same clone is not asked about', LEFT_TO_CI, async (t) => {
+  it('and an unrelated branch of the same clone is not asked about', async (t) => {
     const { user, checkOut, deploy } = await start(t);
     checkOut('remotes/main');
     user.git('checkout', '--quiet', '--orphan', 'pages');
@@ -203,7 +202,7 @@ describe('deis.jsonc', () => {
     assert.match(written() ?? '', /"count": 4/);
   });
 
-  it('is then still written for a script, with a warning', LEFT_TO_CI, async (t) => {
+  it('is then still written for a script, with a warning', async (t) => {
     const { user } = await withCopy(t, 'script');
     const result = await user.call(writeAppFile, { app: 'staging', folder: user.folder });
     assert.match(JSON.stringify(result), /"isWritten":true,"warning":"This folder also runs as acme/);

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { LEFT_TO_CI } from '../../form';
 import { compose, Dockerfile } from '../../unit/core/deploy/plans';
 import { express, inside, manifest, site, vite } from '../../unit/core/deploy/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
@@ -46,7 +45,7 @@ async function deployedWithoutFile(t: TestContext, files: Files = SITE, ...answe
   return opened;
 }
 
-describe('A site in subfolders', LEFT_TO_CI, () => {
+describe('A site in subfolders', () => {
   it('gets public pages, and a private API with the database behind /api', async (t) => {
     const { cluster, running, paths } = await deployed(t);
 
@@ -144,7 +143,7 @@ describe('A site in subfolders', LEFT_TO_CI, () => {
   });
 });
 
-describe('Pages whose Dockerfile starts a development server', LEFT_TO_CI, () => {
+describe('Pages whose Dockerfile starts a development server', () => {
   const FILES = {
     ...SITE,
     'client/Dockerfile': 'FROM node\nCOPY . .\nEXPOSE 5173\nCMD npx vite',
@@ -218,7 +217,7 @@ describe('A site whose pages a server renders', () => {
   });
 });
 
-describe('A program that deploys subfolders', LEFT_TO_CI, () => {
+describe('A program that deploys subfolders', () => {
   it('is told its choices, and gets the one that it passes', async (t) => {
     const { computer, running } = await open(t, { ...SITE, ...ADMIN });
 

@@ -5,7 +5,6 @@ import { AgentError } from '../../../src/agent/errors';
 import type { SqlText } from '../../../src/core/model/deploys/tables';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
-import { LEFT_TO_CI } from '../../form';
 import { answering, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 import { askedAboutSql, deployWithSql, WAYS } from './sqlSite';
@@ -96,7 +95,7 @@ describe('The "init" command of a deis.jsonc', () => {
 });
 
 for (const [writesAppFile, how] of WAYS)
-  describe(`A project's SQL file, ${how},`, LEFT_TO_CI, () => {
+  describe(`A project's SQL file, ${how},`, () => {
     const start = (t: TestContext, files?: Files) => startApp(t, files, writesAppFile);
     const deployed = (t: TestContext, files?: Files) => deployApp(t, files, writesAppFile);
 

@@ -8,7 +8,6 @@ import { settingsOf, updateApp } from '../../../src/agent/cluster/appRecord';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
-import { LEFT_TO_CI } from '../../form';
 import { ObservedCluster } from '../promise/observedCluster';
 import { answering, CONTEXT, textOf, type Files } from './computer';
 import { Dockerfile } from './declaredSite';
@@ -69,7 +68,7 @@ describe('A running app without deis.jsonc', () => {
     for (const said of await deployInEachWay()) assert.doesNotMatch(said, /Compose/);
   });
 
-  it('is told the same of its SQL files if no release has recorded where they are', LEFT_TO_CI, async (t) => {
+  it('is told the same of its SQL files if no release has recorded where they are', async (t) => {
     const { cluster, writeFile, deployInEachWay } = await deployed(t, WITH_SQL);
     for (const said of await deployInEachWay()) assert.doesNotMatch(said, /deis\.jsonc/);
     // Up to version 0.9.0, the release of a guessed plan recorded no file.
@@ -81,7 +80,7 @@ describe('A running app without deis.jsonc', () => {
     for (const said of await deployInEachWay()) assert.doesNotMatch(said, OF_SQL);
   });
 
-  it('is told so if its SQL folder has got another name, which the written file has', LEFT_TO_CI, async (t) => {
+  it('is told so if its SQL folder has got another name, which the written file has', async (t) => {
     const { computer, writeFile, deployInEachWay } = await deployed(t, WITH_SQL);
     computer.remove('migrations');
     computer.write({ 'db/migrate/001_users.sql': WITH_SQL['migrations/001_users.sql'] });
@@ -156,7 +155,7 @@ describe('A running app without deis.jsonc', () => {
   });
 });
 
-describe('Write deis.jsonc', LEFT_TO_CI, () => {
+describe('Write deis.jsonc', () => {
   it('writes a build that is gone, for the user to correct', async (t) => {
     const { cluster, computer, writeFile } = await deployed(t, SITE);
     computer.remove('api');
@@ -245,7 +244,7 @@ describe('A site of an early version', () => {
     assert.equal(parseAppFile(await writeFile()).apps[0]?.stage, 'live');
   });
 
-  it('is still told of its Compose file after a deploy has recorded its build', LEFT_TO_CI, async (t) => {
+  it('is still told of its Compose file after a deploy has recorded its build', async (t) => {
     const { deployInEachWay } = await unrecorded(t, { Dockerfile, ...compose(WEB) });
 
     for (const said of await deployInEachWay()) assert.match(said, OF_COMPOSE);

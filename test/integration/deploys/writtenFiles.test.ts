@@ -5,7 +5,7 @@ import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/appRecord';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
-import { IS_LONG, sample } from '../../form';
+import { IS_LONG } from '../../form';
 import type { Fields } from '../promise/observedCluster';
 import { listProjects, type StoredProject } from '../promise/projects';
 import { Trial } from '../promise/trial';
@@ -58,9 +58,8 @@ describe(
   { skip: process.platform === 'win32' && 'needs a POSIX system' },
   () => {
     const wanted = process.env['DEIS_TEST_CASES'] ?? '';
-    for (const project of sample(
-      listProjects().filter(({ name }, index) => name.includes(wanted) && (IS_LONG || index % 40 === 0)),
-      8,
+    for (const project of listProjects().filter(
+      ({ name }, index) => name.includes(wanted) && (IS_LONG || index % 40 === 0),
     ))
       it(project.name, async (t) => {
         const results: Fields[] = [];

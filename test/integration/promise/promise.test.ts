@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { seedOf } from '../../faults/random.mjs';
-import { IS_LONG, sample } from '../../form';
+import { IS_LONG } from '../../form';
 import { COMMITS } from './commits';
 import { EDITS } from './edits';
 import { HISTORIES } from './histories';
@@ -52,7 +52,7 @@ function describeDifferences({ name, skipsPushes }: Case, today: Fields): string
 
 describe('A program gets the recorded result', onPosix, () => {
   const selected = cases.filter(isSelected);
-  for (const chosen of RENEWS ? selected : sample(selected, 8))
+  for (const chosen of selected)
     it(chosen.name, async (t) => {
       const { result, refusals } = await Trial.play(t, chosen);
       if (RENEWS) records.write(chosen.name, result);

@@ -15,7 +15,6 @@ import { repeat, SECOND } from '../../../src/agent/system/timing';
 import { endTurn, takeTurn } from '../../../src/agent/upkeep/turn';
 import { isOpen, type RebootWindow } from '../../../src/core/model/cluster/reboots';
 import { VERSION } from '../../../src/protocol';
-import { LEFT_TO_CI } from '../../form';
 import { FakeCluster, type FakeNode } from './fakes/fakeCluster';
 import { refuse } from './fakes/fakeDocker';
 
@@ -221,7 +220,7 @@ describe('Weekly reboots', () => {
     }
   });
 
-  it('wait for the end of an update on the node, and skip a node that cannot be drained', LEFT_TO_CI, async (test) => {
+  it('wait for the end of an update on the node, and skip a node that cannot be drained', async (test) => {
     const { cluster, nextReboot, assertNoReboot, availabilityOf } = await setUp(test);
     const [first, second, third] = cluster.nodes;
     third.files.delete(DUE);
@@ -259,26 +258,22 @@ describe('Weekly reboots', () => {
       assert.deepEqual((await take()).purposes, [purpose]);
     });
 
-  it(
-    'wait for a one-off command, also one that begins during the drain, but not for a forgotten terminal',
-    LEFT_TO_CI,
-    async (test) => {
-      const { cluster, nextReboot, assertNoReboot, availabilityOf } = await setUp(test);
-      const [first, second, third] = cluster.nodes;
-      for (const node of [first, third]) node.files.delete(DUE);
-      const command = second.docker.addContainer({ Labels: { [LABEL.owner]: '1' } });
-      await assertNoReboot(400);
-      assert.equal(availabilityOf(second), 'active');
-      Object.assign(command, { State: 'exited' });
-      await cluster.until(() => second.agent.view.known.state.reboots?.current !== undefined);
-      Object.assign(command, { State: 'running' });
-      await assertNoReboot();
-      Object.assign(command, { Created: command.Created - 24 * 3_600 });
-      await nextReboot();
-    },
-  );
+  it('wait for a one-off command, also one that begins during the drain, but not for a forgotten terminal', async (test) => {
+    const { cluster, nextReboot, assertNoReboot, availabilityOf } = await setUp(test);
+    const [first, second, third] = cluster.nodes;
+    for (const node of [first, third]) node.files.delete(DUE);
+    const command = second.docker.addContainer({ Labels: { [LABEL.owner]: '1' } });
+    await assertNoReboot(400);
+    assert.equal(availabilityOf(second), 'active');
+    Object.assign(command, { State: 'exited' });
+    await cluster.until(() => second.agent.view.known.state.reboots?.current !== undefined);
+    Object.assign(command, { State: 'running' });
+    await assertNoReboot();
+    Object.assign(command, { Created: command.Created - 24 * 3_600 });
+    await nextReboot();
+  });
 
-  it("wait while Docker can't list the commands, and say why", LEFT_TO_CI, async (test) => {
+  it("wait while Docker can't list the commands, and say why", async (test) => {
     const { cluster, nextReboot, assertNoReboot } = await setUp(test);
     let isBroken = true;
     cluster.intercept(/^GET \/containers\/json/, (send) => (isBroken ? refuse(500, 'broken') : send()));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { describeRedis } from '../../../src/agent/redis/status';
 import { createRandom } from '../../faults/random.mjs';
-import { IS_LONG, sample } from '../../form';
+import { IS_LONG } from '../../form';
 import { RedisNodes, type RedisNode } from './fakes/redisNodes';
 
 const explain = ({ log, store }: RedisNodes): string => [...log, JSON.stringify(store)].join('\n');
@@ -89,7 +89,7 @@ describe('A Redis on five nodes', () => {
     await assertWritesWithin(cluster, 9);
   });
 
-  for (const seed of sample(upTo(4), 4))
+  for (const seed of upTo(4))
     it(`keeps its primary while a script runs (seed ${seed})`, async (test) => {
       const { cluster, primary, random } = await start(test, { seed });
       const { term } = cluster.store;
@@ -118,7 +118,7 @@ describe('A Redis on five nodes', () => {
   });
 
   // DEIS_TEST_SEEDS=2000 plays more.
-  for (const seed of sample(upTo(Number(process.env['DEIS_TEST_SEEDS']) || STEPS * (IS_LONG ? 4 : 1)), 5))
+  for (const seed of upTo(Number(process.env['DEIS_TEST_SEEDS']) || STEPS * (IS_LONG ? 4 : 1)))
     it(`loses no write if a second node fails at step ${seed % STEPS} of an election (seed ${seed})`, async (test) => {
       const { cluster, primary, replicas, random, pick } = await start(test, { seed });
       // The last writes are on a bare majority.
@@ -244,7 +244,7 @@ describe('A Redis on five nodes', () => {
 });
 
 describe('The members of a Redis', () => {
-  for (const seed of sample(upTo(IS_LONG ? STEPS : 5), 5))
+  for (const seed of upTo(IS_LONG ? STEPS : 5))
     it(`follow a replacement, and lose no write if a node fails at step ${2 * seed}`, async (test) => {
       const { cluster, pick } = await start(test, { seed });
       const old = pick(cluster.nodes);

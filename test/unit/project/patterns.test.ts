@@ -6,7 +6,6 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import type * as TypeScript from 'typescript';
-import { LEFT_TO_CI } from '../../form';
 
 const ts = createRequire(path.resolve('package.json'))('typescript') as typeof TypeScript;
 
@@ -61,7 +60,7 @@ function endsWithin(pattern: RegExp, timeout: number): boolean {
   }
 }
 
-it('No pattern of the source takes long on a long text', LEFT_TO_CI, () => {
+it('No pattern of the source takes long on a long text', () => {
   assert.ok(!endsWithin(/^(?:\w+\/?)+$/, 200), 'the texts expose a slow pattern');
   const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
   const repeating = files

@@ -15,8 +15,9 @@ interface Stage {
   readonly isShared?: boolean;
 }
 interface Plan {
-  readonly steps: readonly (Stage & { options: { isShort?: boolean; isQuick?: boolean } })[];
+  readonly steps: readonly (Stage & { options: { isShort?: boolean } })[];
   readonly isRecorded?: boolean;
+  readonly isQuiet?: boolean;
 }
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
@@ -208,11 +209,11 @@ describe('The plan of a run', () => {
       .steps.map(({ name }) => name)
       .sort();
 
-  it('of CI is npm test and test:rest, and checks the promises about data', () => {
+  it('of CI has all of npm test, and checks the promises about data', () => {
     const planned = namesOf(['ci']);
 
-    assert.deepEqual(planned, [...namesOf([]), ...namesOf(['rest'])].sort());
-    for (const name of ['unit', 'host', 'create', 'types', 'lint', 'format', 'compat', 'outages', 'last-release'])
+    assert.deepEqual(namesOf([]), ['create', 'desktop', 'first-deploy', 'host', 'unit']);
+    for (const name of [...namesOf([]), 'simulated', 'types', 'lint', 'format', 'compat', 'outages', 'last-release'])
       assert.ok(planned.includes(name), name);
   });
 
@@ -239,16 +240,17 @@ describe('The plan of a run', () => {
     assert.equal(isShort('release', ['outages']), true);
   });
 
-  it('has the quick form of the tests only in npm test', () => {
-    const lists = [[], ['ci'], ['rest'], ['all'], ['unit'], ['release'], ['suite', 'unit']];
-    const isQuick = (words: string[]) =>
-      makePlan(words, undefined, () => []).steps.some(({ options }) => options.isQuick);
+  it('is quiet only in npm test', () => {
+    const lists = [[], ['ci'], ['all'], ['unit'], ['release'], ['suite', 'unit']];
 
-    assert.deepEqual(lists.filter(isQuick), [[]]);
+    assert.deepEqual(
+      lists.filter((words) => makePlan(words).isQuiet),
+      [[]],
+    );
   });
 
   it('changes the record of passed stages only for a release or a named suite', () => {
-    const lists = [[], ['ci'], ['rest'], ['all'], ['unit'], ['release'], ['suite', 'data']];
+    const lists = [[], ['ci'], ['all'], ['unit'], ['release'], ['suite', 'data']];
 
     assert.deepEqual(
       lists.filter((words) => makePlan(words).isRecorded),
@@ -262,12 +264,6 @@ describe('The plan of a run', () => {
 
   it('loses no stage when it is divided', () => {
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), namesOf(['all']));
-  });
-
-  it('takes the name of every suite that was released', () => {
-    for (const name of readFileSync('test/fixtures/releasedSuites.txt', 'utf8').trim().split(/\s+/))
-      assert.notDeepEqual(namesOf(['suite', name]), [], name);
-    assert.deepEqual(namesOf(['suite', 'git-push', 'kept-log']), namesOf(['suite', 'apps']));
   });
 
   it('runs nothing beside real machines', () => {
@@ -292,7 +288,7 @@ describe('The plan of a run', () => {
   });
 
   it('is refused for words that make no sense', () => {
-    for (const words of [['parse'], ['all', 'unit'], ['unit', 'a', 'b'], ['suite'], ['changed'], ['constructor']])
+    for (const words of [['parse'], ['all', 'unit'], ['unit', 'a', 'b'], ['suite'], ['constructor']])
       assert.throws(() => makePlan(words), /^Error: Usage/);
     assert.throws(() => makePlan(['suite', 'router', 'rooter']), /There is no suite "rooter"/);
     for (const shard of ['0/3', '4/3', '3', '']) assert.throws(() => makePlan(['all'], shard), /--shard must/);

@@ -17,7 +17,11 @@ type Retry = (
 ) => Promise<{ results: Result[]; flaky: Result[] }>;
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
-const { retryFailed } = (await script('test/results.mjs')) as { retryFailed: Retry };
+const { describeSkips, retryFailed, withoutPasses } = (await script('test/results.mjs')) as {
+  describeSkips: (result: object) => string[];
+  retryFailed: Retry;
+  withoutPasses: (output: string) => string;
+};
 const { describeTimes } = (await script('test/times.mjs')) as {
   describeTimes: (title: string, times: object[]) => string[];
 };
@@ -86,6 +90,20 @@ describe('The second try of a test file', () => {
     assert.ok(first.length >= 5);
 
     await retryFailed(first, ({ files }) => assert.fail(`${String(files)} was tried again.`));
+  });
+});
+
+describe('The output of npm test', () => {
+  it('gives each reason for a skip once', () => {
+    const skips = [{ reason: 'no browser' }, ...['a', 'b', 'c'].map((title) => ({ title, reason: 'needs root' }))];
+
+    assert.deepEqual(describeSkips({ step: 'unit', skips }), ['unit: no browser', 'unit, "a" and 2 more: needs root']);
+  });
+
+  it('has all of a failure, and no passed test', () => {
+    const failure = '  ✖ adds (1ms)\n    Error: 1 is not 2\n      at add.ts:3\n';
+
+    assert.equal(withoutPasses(`▶ Sums\n  ✔ counts (1ms)\n${failure}\u001b[32m  ✔\u001b[0m in mocha\n`), failure);
   });
 });
 

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import { describeAlerts } from '../../../../src/agent/alerts/alertCalls';
 import { DAY } from '../../../../src/core/model/measures';
-import { LEFT_TO_CI } from '../../../form';
 import { addressOf, NODES, Simulation } from './simulation';
 
 const GB = 2 ** 30;
@@ -52,7 +51,7 @@ function assertWeekly(since: number): void {
   assert.ok(cluster.seconds - (times.at(-1) ?? 0) <= 8 * DAY_SECONDS, 'The reminders have stopped.');
 }
 
-describe('In 180 days without its owner, a cluster', LEFT_TO_CI, () => {
+describe('In 180 days without its owner, a cluster', () => {
   beforeEach(() => void (cluster = new Simulation()));
 
   it('says nothing while all is well, and keeps up its heartbeat', async () => {

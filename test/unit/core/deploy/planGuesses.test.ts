@@ -1,7 +1,6 @@
 /** A guess exposes nothing and runs nothing. What only the owner knows is a question. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { LEFT_TO_CI } from '../../../form';
 import {
   answered,
   compose,
@@ -96,7 +95,7 @@ describe('An API stays private, and a program goes on, with', () => {
     'more files than are searched for a configuration': [{ ...site(), ...TRANSLATIONS, 'z/site.conf': PASSES }, true],
   };
   for (const [title, [files, isAsked]] of Object.entries(cases))
-    it(title, Object.keys(files).length > 100 ? LEFT_TO_CI : {}, async (t) => {
+    it(title, async (t) => {
       const { open, asked, refusals, missing, forProgram } = await siteOf(t, files);
       assert.deepEqual([open, refusals, missing], [[], '', []]);
       assert.equal(asked, isAsked ? 'May everyone on the internet call the API?' : '');
@@ -109,7 +108,7 @@ describe('The API of static pages', () => {
     assert.deepEqual((await siteOf(t, site(nginx('nginx.conf', 'try_files $uri /index.html;')))).open, ['/api']);
   });
 
-  it('is public although git ignores a folder with more files than are searched', LEFT_TO_CI, async (t) => {
+  it('is public although git ignores a folder with more files than are searched', async (t) => {
     const { open } = await siteOf(t, { ...site(), ...TRANSLATIONS, '.gitignore': 'i18n' });
     assert.deepEqual(open, ['/api']);
   });

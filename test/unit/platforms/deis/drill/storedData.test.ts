@@ -12,7 +12,6 @@ import { isCancelled } from '../../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../../src/core/model/cluster/snapshot';
 import type { PlatformRun } from '../../../../../src/core/ports/platform';
 import { checkStoredData } from '../../../../../src/platforms/deis/drill/drillSupport';
-import { LEFT_TO_CI } from '../../../../form';
 import { installed, type NodesRun } from '../../../../nodesRun';
 import { unitSeen } from '../../../../samples';
 import { DEIS } from '../../../../software';
@@ -29,7 +28,7 @@ const plan = {
   minutes: [5, 15] as const,
 };
 
-describe("The platform's data in a fault drill", LEFT_TO_CI, () => {
+describe("The platform's data in a fault drill", () => {
   let store: Store;
   let nodes: NodesRun;
   let folder: string;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { cephHealth, leaveCeph } from '../../../../../src/platforms/deis/nodes/ceph';
-import { LEFT_TO_CI } from '../../../../form';
 import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
 import { ceph, storeOnFourNodes } from '../../../../../practice/test/unit/node/store';
 import { installed } from '../../../../nodesRun';
@@ -10,7 +9,7 @@ import { runOnHosts } from './hostsRun';
 
 const LAST = { name: 'deis-4', privateAddress: '10.132.0.4' };
 
-describe('Removing a node from Ceph', LEFT_TO_CI, () => {
+describe('Removing a node from Ceph', () => {
   afterEach(disposeClusters);
 
   it('a lost node is removed from Ceph completely, even after an interruption at any call', async () => {

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { Operator } from '../../../../../src/core/operator';
-import { IS_QUICK } from '../../../../form';
 import { onMessage } from '../../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
@@ -177,7 +176,7 @@ describe('Create Cluster', () => {
 
   it('A setup can be cancelled at every step and completed by Resume Setup', async () => {
     await harness.dispose(); // Each round has its own.
-    for (let cutAt = 1; cutAt <= 14; cutAt += IS_QUICK ? 6 : 1) {
+    for (let cutAt = 1; cutAt <= 14; cutAt += 1) {
       const one = await Harness.create();
       const window = await one.open();
       const controller = new AbortController();

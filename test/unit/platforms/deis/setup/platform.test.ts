@@ -4,12 +4,11 @@ import { ClusterError } from '../../../../../src/core/model/errors';
 import { addressKey, platformUnits } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { Operator } from '../../../../../src/core/operator';
 import { JournalFile } from '../../../../../src/core/steps/journalFile';
-import { LEFT_TO_CI } from '../../../../form';
 import { onMessage } from '../../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
 
-describe('Platform commands', LEFT_TO_CI, () => {
+describe('Platform commands', () => {
   let harness: Harness;
   let operator: Operator;
   let id: string;

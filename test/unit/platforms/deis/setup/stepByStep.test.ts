@@ -4,7 +4,6 @@ import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster'
 import { ClusterError, type Remedy } from '../../../../../src/core/model/errors';
 import type { Operator } from '../../../../../src/core/operator';
 import { platformUnits } from '../../../../../src/platforms/deis/model/platformUnits';
-import { sample } from '../../../../form';
 import { onMessage } from '../../../../onMessage';
 import { SPEC } from '../../../../samples';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';
@@ -158,7 +157,7 @@ describe("The guide's steps one by one", () => {
       'admin_only',
     ],
   ];
-  for (const [what, take, admin, mode] of sample(DETOURS, 5)) {
+  for (const [what, take, admin, mode] of DETOURS) {
     it(`The ports open with one administrator and closed registration after the user has ${what}`, async () => {
       await create(BY_STEPS);
       await typeSteps();
@@ -214,7 +213,7 @@ describe("The guide's steps one by one", () => {
     assert.deepEqual([harness.world.controller.mode, openPorts()], ['admin_only', ALL_PORTS]);
   });
 
-  for (const step of sample(['Log in to the nodes', 'Wait for the droplets'], 2)) {
+  for (const step of ['Log in to the nodes', 'Wait for the droplets']) {
     it(`After a cancel at "${step}", each command offers Resume Setup, which creates the reserved IP`, async () => {
       await create(WHOLE, step);
       const { steps } = await harness.journal(id);

@@ -17,7 +17,6 @@ import { SETTINGS, SPEC } from '../../../../samples';
 import type { FakeWorld } from '../../../fakes/fakeWorld';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { deisSetup } from '../../../../../src/platforms/deis/setup/setup';
-import { LEFT_TO_CI } from '../../../../form';
 
 const TEN_MINUTES_MS = 10 * 60_000;
 const ROUTER = 'deis-router@1.service';
@@ -68,7 +67,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
   },
 };
 
-describe('A wait during which the cluster loses its quorum', LEFT_TO_CI, () => {
+describe('A wait during which the cluster loses its quorum', () => {
   let harness: Harness;
   let run: Run;
   beforeEach(async () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { healthOf } from '../../../../../src/core/model/cluster/units';
-import { LEFT_TO_CI } from '../../../../form';
 import { Bench } from '../../../core/watch/bench';
 import { CrashingUnit } from './crashingUnit';
 
@@ -20,7 +19,7 @@ function recordStates(): { readonly states: string[]; lastAt: number } {
   return shown;
 }
 
-describe('A unit that crashes while the tree watches', LEFT_TO_CI, () => {
+describe('A unit that crashes while the tree watches', () => {
   bench.renewForEachTest();
 
   // The first one crashes at once, the second one when a component of Deis begins its work.

@@ -28,7 +28,7 @@ const onNodes = ({ needs = '', ...stage }) => ({
 const RELEASE = {
   quick: [
     quick({ name: 'lint' }),
-    quick({ name: 'simulated', part: 'integration', folder: 'test/integration', files: 'deploys promise' }),
+    quick({ name: 'simulated', part: 'integration', folder: 'test/integration', files: 'deploys promise scenarios' }),
     quick({ name: 'unit', inNpmTest: true, files: 'test/unit' }),
     quick({ name: 'types' }),
     quick({ name: 'host', inNpmTest: true, needs: 'browser', mayRetry: true, files: 'test/host' }),
@@ -123,7 +123,7 @@ const isIn = (file, place) => file === place || file.startsWith(`${place}/`) || 
 
 /** The tests of these folders run on fakes in their own process, so many files can share one, and they need no build. */
 const ON_FAKES = split(`test/unit practice/test/unit
-  test/integration/deploys test/integration/firstDeploy test/integration/promise`);
+  test/integration/deploys test/integration/firstDeploy test/integration/promise test/integration/scenarios`);
 
 export const isOnFakes = (file) => ON_FAKES.some((folder) => isIn(file, folder));
 

@@ -1,4 +1,4 @@
-/** What an absent owner is told, and can still get back. test/unit/agent/alerts has the alerts that take longer. */
+/** What an absent owner is told, and can still get back. test/integration/scenarios/agent/alerts has the alerts that take longer. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Message } from '../../../../src/agent/cluster/alertsRecord';

@@ -290,7 +290,7 @@ describe('The plan of a run', () => {
   it('is refused for words that make no sense', () => {
     for (const words of [['parse'], ['all', 'unit'], ['unit', 'a', 'b'], ['suite'], ['constructor']])
       assert.throws(() => makePlan(words), /^Error: Usage/);
-    assert.throws(() => makePlan(['suite', 'router', 'rooter']), /There is no suite "rooter"/);
+    assert.throws(() => makePlan(['suite', 'data', 'rooter']), /There is no suite "rooter"/);
     for (const shard of ['0/3', '4/3', '3', '']) assert.throws(() => makePlan(['all'], shard), /--shard must/);
   });
 });

@@ -4,7 +4,8 @@ import * as v from 'valibot';
 import { GIT_USER } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import { serveGitKeys } from '../git/keys';
-import { handlePush, PushRequest } from '../git/pushes';
+import { handlePush } from '../git/pushes';
+import { beingUpdated, PushRequest } from '../git/requests';
 import { GIT_SOCKET, SILENT_MINUTES } from '../git/sshd';
 import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
@@ -20,9 +21,11 @@ export function createGitHandler(agent: Agent): (stream: Stream, line: string) =
   const handleCommand = createTerminal(agent, describeLiveApps);
   return async (stream, line) => {
     const request = parseInput(v.pipe(v.string(), v.parseJson()), line);
-    return v.is(v.object({ command: v.string() }), request)
-      ? await handleCommand(stream, parseInput(TerminalRequest, request))
-      : await handlePush(agent, stream, parseInput(PushRequest, request));
+    if (v.is(v.object({ command: v.string() }), request))
+      return await handleCommand(stream, parseInput(TerminalRequest, request));
+    // A hook of 0.10.0 or earlier names no operation. It may still be packing its commit when the new agent starts.
+    if (v.is(v.object({ fingerprint: v.string(), operation: v.optional(v.never()) }), request)) throw beingUpdated();
+    return await handlePush(agent, stream, parseInput(PushRequest, request));
   };
 }
 

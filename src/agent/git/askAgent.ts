@@ -5,7 +5,7 @@ import { STREAM_PATH, AgentEvent } from '../../protocol';
 import { open } from '../system/http';
 import { jsonLines } from '../system/lines';
 import { asPlainLine } from '../system/plainLine';
-import { PushResult, type PushRequest } from './pushes';
+import { readResult, type Operation, type PushRequest, type PushResult } from './requests';
 import { GIT_SOCKET } from './sshd';
 
 export function say(text: string): void {
@@ -13,7 +13,10 @@ export function say(text: string): void {
 }
 
 /** Shows the agent's progress. */
-export async function askAgent(request: PushRequest, archive: AsyncIterable<Buffer> | [] = []): Promise<PushResult> {
+export async function askAgent<Name extends Operation>(
+  request: PushRequest & { readonly operation: Name },
+  archive: AsyncIterable<Buffer> | [] = [],
+): Promise<PushResult<Name>> {
   let failure: unknown;
   async function* chunks(): AsyncGenerator<Buffer> {
     yield Buffer.from(`${JSON.stringify(request)}\n`);
@@ -26,7 +29,7 @@ export async function askAgent(request: PushRequest, archive: AsyncIterable<Buff
   try {
     for await (const line of jsonLines(await open({ socketPath: GIT_SOCKET }, STREAM_PATH, ask))) {
       const event = v.parse(AgentEvent, line);
-      if (event.event === 'done') return v.parse(PushResult, event.result);
+      if (event.event === 'done') return readResult<Name>(request.operation, event.result);
       if (event.event === 'output') say(event.text);
       if (event.event === 'warning') say(`Warning: ${event.text}`);
       if (event.event === 'step' && event.text !== step) say(`-----> ${(step = event.text)}`);

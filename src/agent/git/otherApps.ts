@@ -11,7 +11,7 @@ import { decodeText } from '../../core/parse/text';
 import { runProgram } from '../system/program';
 import { fallBackTo } from '../system/unexpected';
 import { findBuild, type Commit } from './findBuild';
-import type { PushResult } from './pushes';
+import type { PushedApp } from './requests';
 
 /** A push reads these whatever .dockerignore says. */
 const ALWAYS_READ = /(?:^|\/)(?:app\.json|\.env[^/]*|[^/]*\.dockerignore)$/;
@@ -56,9 +56,9 @@ async function hasChanged(pushed: Commit, other: Other): Promise<boolean> {
 }
 
 /** Names the remote of each other app that is built from the repository, unless all that it is built from is known to be unchanged. */
-export async function describeOtherRemotes(pushedApp: string, pushed: Commit, { plan, running }: PushResult) {
+export async function describeOtherRemotes(pushedApp: string, pushed: Commit, { plan, running }: PushedApp) {
   const warnings: string[] = [];
-  for (const { app, commit, origin } of running?.others ?? []) {
+  for (const { app, commit, origin } of running.others) {
     if (plannedApp(plan, app)?.build === undefined) continue;
     const since = commit?.hasChanges === true ? undefined : commit?.id;
     if (since === pushed.commit) continue;

@@ -46,7 +46,7 @@ export async function runSession(): Promise<number> {
   // git writes every second while the hook runs, so a client that has left is noticed here.
   process.stdout.removeAllListeners('error').on('error', () => gone.abort());
   process.stderr.on('error', () => gone.abort());
-  await askAgent({ app, fingerprint: process.env[KEY_VARIABLE] ?? '' });
+  await askAgent({ operation: 'begin', app, fingerprint: process.env[KEY_VARIABLE] ?? '' });
 
   const folder = await nameFolder();
   const { freeBytes } = await readDisk(FOLDER);

@@ -161,7 +161,7 @@ describe('A push that another change overtakes', () => {
   /** Runs `work` when the hook has packed its commit for the first time. */
   function oncePacked(work: () => unknown) {
     const due = [work];
-    return ({ deploy }: { deploy?: unknown }) => deploy && due.pop()?.();
+    return ({ operation }: { operation: string }) => operation === 'deploy' && due.pop()?.();
   }
 
   it('is released after an older commit', async (t) => {

@@ -10,8 +10,9 @@ import * as vscode from 'vscode';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
 import { AgentError } from '../../../src/agent/errors';
-import { deployCommit } from '../../../src/agent/git/hook';
-import { handlePush, PushRequest } from '../../../src/agent/git/pushes';
+import { deployCommit, type Push } from '../../../src/agent/git/deployCommit';
+import { handlePush } from '../../../src/agent/git/pushes';
+import { PushRequest, readResult } from '../../../src/agent/git/requests';
 import { createAppOperations } from '../../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
 import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
@@ -295,14 +296,15 @@ export class Computer {
     const repository = mkdtempSync(path.join(this.home, 'push-'));
     this.git('clone', '--quiet', '--bare', '--shared', '--template=', '.', repository);
     const say = (text: string): void => this.#note('output', text);
-    const askAgent = async (given: PushRequest, archive: AsyncIterable<Buffer> | [] = []) => {
+    const askAgent: Push['askAgent'] = async (given, archive = []) => {
       const stream = await this.cluster.streamOf(archive, (event) => 'text' in event && say(event.text));
       const request = v.parse(PushRequest, JSON.parse(JSON.stringify(given)));
       await before(request);
-      return await this.cluster.onAgent((agent) => handlePush(agent, stream, request));
+      const result = await this.cluster.onAgent((agent) => handlePush(agent, stream, request));
+      return readResult(given.operation, JSON.parse(JSON.stringify(result)));
     };
     return await this.#watch(() =>
-      deployCommit({ repository, commit }, { app, fingerprint: GIT_KEY }, { askAgent, say }),
+      deployCommit({ repository, commit, sender: { app, fingerprint: GIT_KEY }, askAgent, say }),
     );
   }
 

@@ -87,8 +87,8 @@ it('A push gives up when its time is over', async (t) => {
   const change = { id: 'other', node: '', job: 'restore' };
   const { computer } = await building(t, () => updateApp('shop', (app) => ({ ...app, change })));
   computer.commit();
-  const shown = await computer.pushCommit('shop', 'HEAD', ({ arrival }) => {
-    if (arrival !== undefined) arrival.at -= (LIMITS.pushWaitMinutes * 60 - 5) * SECOND;
+  const shown = await computer.pushCommit('shop', 'HEAD', (request) => {
+    if ('arrival' in request) request.arrival.at -= (LIMITS.pushWaitMinutes * 60 - 5) * SECOND;
   });
   assert.match(textOf(shown, 'error'), /has waited 30 minutes.*in progress \(restore\)/);
 });

@@ -1,9 +1,12 @@
-/** Pushes of an app that the window has deployed before. */
+/** What a push builds and says. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp, withSettings } from '../../../src/agent/cluster/appRecord';
+import { updateApp, withSettings, createAppRecord } from '../../../src/agent/cluster/appRecord';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
+import { createGitHandler } from '../../../src/agent/daemon/gitSocket';
+import { readResult } from '../../../src/agent/git/requests';
+import { UNREAD_STREAM } from '../../unit/agent/fakes/fakeCluster';
 
 const dockerfileOf = (name: string): string => `# ${name}\nFROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n`;
 const compose = (...services: string[]): Files => ({ 'compose.yaml': ['services:', ...services].join('\n  ') });
@@ -102,5 +105,46 @@ describe('A push of a service', () => {
 
     assert.match(said, /public at the path \/api of shop/);
     assert.doesNotMatch(said, /private/);
+  });
+});
+
+describe('A first push', () => {
+  const NOTE = /No deis\.jsonc describes shop, so this push sets up no database, Redis.* Clusters view of VS Code\./;
+
+  async function created(t: TestContext, files: Files) {
+    const cluster = await MemoryCluster.start(t);
+    await cluster.onAgent(() => createAppRecord('shop'));
+    return new Computer(t, cluster, { Dockerfile: dockerfileOf('shop'), ...files });
+  }
+
+  it('says once what it does not set up without a deis.jsonc', async (t) => {
+    const computer = await created(t, {});
+    assert.match(textOf(await computer.push('shop')), NOTE);
+    const second = textOf(await computer.push('shop'));
+    assert.match(second, /Released/);
+    assert.doesNotMatch(second, NOTE);
+  });
+
+  it('does not say so with one', async (t) => {
+    const computer = await created(t, { 'deis.jsonc': '{ "apps": { "site": {} } }' });
+    const shown = textOf(await computer.push('shop'));
+    assert.match(shown, /Released/);
+    assert.doesNotMatch(shown, NOTE);
+  });
+});
+
+describe('A push during an update of its node', () => {
+  it('is told to try again if its hook is from 0.10.0', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const line = JSON.stringify({ app: 'shop', fingerprint: 'SHA256:a', arrival: { at: 0, version: 1 } });
+    await assert.rejects(
+      cluster.onAgent((agent) => createGitHandler(agent)(UNREAD_STREAM, line)),
+      /is being updated.* Push again/,
+    );
+  });
+
+  it('is told so at its first request if the agent of 0.10.0 still runs', () => {
+    const answer = { lines: [], expected: [], version: 1, running: { hasSqlFiles: false, others: [] } };
+    assert.throws(() => readResult('begin', answer), /is being updated.* Push again/);
   });
 });

@@ -7,10 +7,12 @@ import { after, describe, it } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
 import type { State } from '../../../src/agent/cluster/state';
 import { choosePort } from '../../../src/agent/git/choosePort';
-import { packCommit } from '../../../src/agent/git/hook';
-import { describeRelease, handlePush } from '../../../src/agent/git/pushes';
+import { packCommit } from '../../../src/agent/git/packCommit';
+import { handlePush } from '../../../src/agent/git/pushes';
 import { appOfCommand } from '../../../src/agent/git/session';
 import type { Stream } from '../../../src/agent/stream';
+import { describeRelease } from '../../../src/agent/git/releasePush';
+import { checkOut } from '../../../src/agent/git/checkOut';
 
 describe('The command of a git key', () => {
   it('names the app in each spelling of the remote', () => {
@@ -50,7 +52,9 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
     git('clone', '-q', '--bare', '.', `${folder}.git`);
     const warnings: string[] = [];
     const warn = (text: string): number => warnings.push(text);
-    const prepared = await packCommit(`${folder}.git`, 'HEAD', { freeBytes, warn });
+    const pushed = { repository: `${folder}.git`, commit: 'HEAD', files: `${folder}.git/files`, followsPush: false };
+    const submodules = await checkOut(pushed.repository, pushed.commit, pushed.files, freeBytes);
+    const prepared = await packCommit({ ...pushed, submodules }, undefined, warn);
     const port = choosePort('shop', prepared, {}, warn);
     return { names: prepared.packed.names, port, publicValues: prepared.publicValues, warnings };
   }
@@ -112,7 +116,10 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
 it('A push to a node that reaches too few others is refused at once', async () => {
   const view = { hasQuorum: false, known: { members: Array<unknown>(5) } };
   const agent = { view, peers: { hasAskedAll: true, living: ['a', 'b'] } } as unknown as Agent;
-  await assert.rejects(handlePush(agent, {} as Stream, { app: 'shop', fingerprint: '' }), /reaches 2 of 5 nodes/);
+  await assert.rejects(
+    handlePush(agent, {} as Stream, { operation: 'begin', app: 'shop', fingerprint: '' }),
+    /reaches 2 of 5 nodes/,
+  );
 });
 
 describe('The end of a push', () => {

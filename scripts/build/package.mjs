@@ -1,24 +1,18 @@
 #!/usr/bin/env node
 /** `npm run package`: builds afresh and writes deis-cheap-cluster.vsix. `makeVsix` also tells what is in it. */
 import '../shared/dependencies.mjs';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../shared/root.mjs';
 
-/** Compressed sizes by file, from the archive's own directory (PKWARE's APPNOTE, "Central directory structure"). */
-export function listArchive(file) {
-  const zip = readFileSync(file);
-  const end = zip.lastIndexOf(Buffer.from('PK\x05\x06'));
+/** Compressed sizes by file. */
+export async function listArchive(file) {
+  const { openPromise } = await import('yauzl');
   const files = new Map();
-  let at = zip.readUInt32LE(end + 16);
-  for (let left = zip.readUInt16LE(end + 10); left > 0; left -= 1) {
-    const [name, extra, comment] = [28, 30, 32].map((offset) => zip.readUInt16LE(at + offset));
-    files.set(zip.toString('utf8', at + 46, at + 46 + name), zip.readUInt32LE(at + 20));
-    at += 46 + name + extra + comment;
-  }
-  return { files, total: zip.length };
+  for await (const entry of (await openPromise(file)).eachEntry()) files.set(entry.fileName, entry.compressedSize);
+  return { files, total: statSync(file).size };
 }
 
 /** Builds in an empty folder, because a running `npm start` uses the dist/ of the checkout. */
@@ -45,7 +39,7 @@ async function packIn(folder, packagePath) {
 export async function makeVsix(packagePath) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-package-'));
   await packIn(folder, packagePath).finally(() => rmSync(folder, { recursive: true, force: true }));
-  const { files, total } = listArchive(packagePath);
+  const { files, total } = await listArchive(packagePath);
   const sum = (wanted) => [...files].filter(([name]) => wanted(name)).reduce((bytes, [, size]) => bytes + size, 0);
   const isPractice = (name) => name.startsWith('extension/dist/practice/');
   const isPicture = (name) => /\.(png|svg|gif|jpe?g)$|\/readme\.md$/.test(name); // the README has its pictures in it

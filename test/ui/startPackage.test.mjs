@@ -33,9 +33,9 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
     fs.rmSync(folder, { recursive: true, force: true });
   });
 
-  it('Packaging neither changes nor ships the files that a running npm start uses', () => {
+  it('Packaging neither changes nor ships the files that a running npm start uses', async () => {
     for (const file of IN_USE) assert.equal(fs.readFileSync(path.join(folder, file), 'utf8'), 'in use');
-    const shipped = [...listArchive(path.join(folder, 'deis-cheap-cluster.vsix')).files.keys()].join();
+    const shipped = [...(await listArchive(path.join(folder, 'deis-cheap-cluster.vsix'))).files.keys()].join();
     assert.match(shipped, /dist\/practice\/cp-/);
     assert.doesNotMatch(shipped, /EARLIER/);
   });

@@ -3,7 +3,7 @@ export const DEPLOY_LIMITS = {
   buildMinutes: 60,
   /** A deploy must leave this much free on most nodes. */
   diskReserveBytes: 500 * 2 ** 20,
-  /** With less than this, a node takes no new image or process: Swarm needs the rest for its own log. */
+  /** With less than this, a node takes no new image or process: the platform needs the rest for its own log. */
   fullDiskBytes: 250 * 2 ** 20,
 } as const;
 

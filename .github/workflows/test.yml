@@ -78,8 +78,8 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      # npm test skips the slow unit tests.
-      - run: npm run test:unit
+      # These integration tests run on any system too, but take too long for npm test.
+      - run: npm run test:suite simulated
 
   # @vscode/test-electron downloads the editor, in which a test creates a cluster.
   desktop:

@@ -264,7 +264,7 @@ export function buildPractice({ minify = true, sourcemap = true, outdir = 'dist/
   });
 }
 
-/** Where the tests of each part of `npm test` are. */
+/** Where the tests of each part (scripts/test/part.mjs) are. */
 const TEST_FOLDERS = {
   unit: ['test/unit'],
   integration: ['test/integration'],

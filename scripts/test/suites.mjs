@@ -28,7 +28,7 @@ const onNodes = ({ needs = '', ...stage }) => ({
 const RELEASE = {
   quick: [
     quick({ name: 'lint' }),
-    quick({ name: 'simulated', part: 'integration', folder: 'test/integration', files: 'deploys promise scenarios' }),
+    quick({ name: 'simulated', part: 'integration', folder: 'test/integration', files: 'deploys planner promise scenarios' }),
     quick({ name: 'unit', inNpmTest: true, files: 'test/unit' }),
     quick({ name: 'types' }),
     quick({ name: 'host', inNpmTest: true, needs: 'browser', mayRetry: true, files: 'test/host' }),
@@ -122,8 +122,11 @@ export const STAGES = Object.entries({ ...RELEASE, ...APART }).flatMap(([suite, 
 const isIn = (file, place) => file === place || file.startsWith(`${place}/`) || file.startsWith(`${place}.`);
 
 /** The tests of these folders run on fakes in their own process, so many files can share one, and they need no build. */
-const ON_FAKES = split(`test/unit practice/test/unit
-  test/integration/deploys test/integration/firstDeploy test/integration/promise test/integration/scenarios`);
+const ON_FAKES = [
+  'test/unit',
+  'practice/test/unit',
+  ...split('deploys firstDeploy planner promise scenarios').map((folder) => `test/integration/${folder}`),
+];
 
 export const isOnFakes = (file) => ON_FAKES.some((folder) => isIn(file, folder));
 

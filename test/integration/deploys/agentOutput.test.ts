@@ -9,7 +9,7 @@ import { destroyApp } from '../../../src/ui/apps/commands';
 import { stuckFolders } from '../../../src/ui/calls/stuck';
 import { askCodingAgent } from '../../../src/ui/tools/askAgent';
 import { MAX_DATA } from '../../../src/ui/tools/toolCall';
-import { folderOf } from '../../unit/core/deploy/plans';
+import { folderOf } from '../planner/plans';
 import { openEditor } from './codingAgent';
 import { answering, CLUSTER } from './computer';
 import type { MemoryCluster } from './memoryCluster';

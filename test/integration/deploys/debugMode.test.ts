@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planOf } from '../../unit/core/deploy/plans';
+import { planOf } from '../planner/plans';
 import { answering, textOf, type Files } from './computer';
 import { Dockerfile, open } from './declaredSite';
 

@@ -8,7 +8,7 @@ import tar from 'tar-stream';
 import type { Agent } from '../../../src/agent/apps/agent';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { createGitRecord, updateGit } from '../../../src/agent/cluster/gitRecord';
-import { parseState } from '../../../src/agent/cluster/state';
+import { parseState, type State } from '../../../src/agent/cluster/state';
 import { handleRequest, parseRequest } from '../../../src/agent/daemon/requests';
 import { splitRequest } from '../../../src/agent/daemon/socketServer';
 import { stagedName } from '../../../src/agent/deploy/builder';
@@ -17,7 +17,7 @@ import { tagOf } from '../../../src/agent/deploy/registry';
 import { noQuorum } from '../../../src/agent/docker/api';
 import { AgentError, errorEvent } from '../../../src/agent/errors';
 import { gateOf } from '../../../src/agent/router/gates';
-import { routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
+import { allNames, planRoutes, routedSettings, settingsForRouters } from '../../../src/agent/router/routes';
 import type { Stream } from '../../../src/agent/stream';
 import { parseDockerfile } from '../../../src/core/deploy/dockerfile/parse';
 import { readStages } from '../../../src/core/deploy/dockerfile/stages';
@@ -82,8 +82,12 @@ export class MemoryCluster {
     return cluster;
   }
 
+  get #state(): State {
+    return parseState([...this.nodes.swarm.configs.rows] as never);
+  }
+
   get records(): AppRecord[] {
-    return parseState([...this.nodes.swarm.configs.rows] as never).apps;
+    return this.#state.apps;
   }
 
   record(app: string): AppRecord {
@@ -260,10 +264,13 @@ export class MemoryCluster {
       Object.assign(node.agent, { builder, images, router: { served: { routes: [] } } });
       node.report = { agentVersion: VERSION };
       node.progress = (app) => {
-        const record = this.records.find(({ name }) => name === app);
+        const state = this.#state;
+        const record = state.apps.find(({ name }) => name === app);
+        // Without its hosts, the agent would ask each router 120 times about a new app.
+        const hosts = planRoutes(state, []).routes.flatMap((route) => (route.app === app ? allNames(route) : []));
         const ids = Array.from({ length: record?.scale['web'] ?? 0 }, () => '');
         const { gateChangedAt } = gateOf(record ?? {}) ?? {};
-        const routed = { hosts: [], ids, settings: routedSettings(settingsForRouters(record ?? {})), gateChangedAt };
+        const routed = { hosts, ids, settings: routedSettings(settingsForRouters(record ?? {})), gateChangedAt };
         return { tags: [...this.#images.keys()], routed };
       };
     }

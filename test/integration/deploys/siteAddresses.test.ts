@@ -12,7 +12,7 @@ import { deployApp } from '../../../src/ui/deploy/deploy';
 import { addDomain, removeDomain } from '../../../src/ui/router/domains';
 import { Target } from '../../../src/ui/target';
 import { IS_LONG } from '../../form';
-import { express, site, vite } from '../../unit/core/deploy/sites';
+import { express, site, vite } from '../planner/sites';
 import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

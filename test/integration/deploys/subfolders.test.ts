@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { compose, Dockerfile } from '../../unit/core/deploy/plans';
-import { express, inside, manifest, site, vite } from '../../unit/core/deploy/sites';
+import { compose, Dockerfile } from '../planner/plans';
+import { express, inside, manifest, site, vite } from '../planner/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 

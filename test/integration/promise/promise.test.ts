@@ -1,6 +1,6 @@
 /**
  * Programs get the recorded result of each case. After a change that is meant to alter one, renew the records and read the diff:
- *   DEIS_RENEW=1 npm run test:unit -- promise/
+ *   DEIS_RENEW=1 npm run test:integration -- promise/
  * DEIS_TEST_CASES=TEXT runs or renews only the cases with that text in their name.
  */
 import assert from 'node:assert/strict';
@@ -58,7 +58,7 @@ describe('A program gets the recorded result', onPosix, () => {
       if (RENEWS) records.write(chosen.name, result);
 
       const differences = describeDifferences(chosen, result);
-      const advice = `If that is meant, run: DEIS_RENEW=1 DEIS_TEST_CASES=${chosen.name} npm run test:unit -- promise/`;
+      const advice = `If that is meant, run: DEIS_RENEW=1 DEIS_TEST_CASES=${chosen.name} npm run test:integration -- promise/`;
       if (differences.length > 0) assert.fail([...differences, ...refusals, advice].join('\n'));
     });
 

@@ -1,4 +1,4 @@
-/** A program's first deploy of a site in which the plan can only guess. `unit/core/deploy/planGuesses` has the other cases. */
+/** A program's first deploy of a site in which the plan can only guess. `integration/planner/planGuesses` has the other cases. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { programQuestions } from '../../../../src/core/deploy/flow/programQuestions';

@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import { folderReader } from '../../../../../src/adapters/folder/folderReader';
 import type { Deploy, EnvFileOffer } from '../../../../../src/core/ports/apps';
 import { packSource } from '../../../../../src/platforms/deis/deploy/packSource';
-import { folderOf } from '../../../core/deploy/plans';
+import { folderOf } from '../../../../integration/planner/plans';
 import { useDeisV1 } from './deisDeploys';
 
 describe('A deploy of a folder with an .env file that git ignores', () => {

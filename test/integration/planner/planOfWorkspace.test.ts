@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readFacts } from '../../../../src/planner/plan/readFacts';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { readFacts } from '../../../src/planner/plan/readFacts';
 import { Dockerfile, folderOf } from './plans';
 import { express, inside, manifest } from './sites';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { openProject } from '../../../../src/core/deploy/project/facts/project';
-import { listMembers } from '../../../../src/core/deploy/project/facts/workspace';
-import { writeDraft } from '../../../../src/core/deploy/drafts/writeDraft';
-import { findFallback } from '../../../../src/core/deploy/drafts/fallbacks';
-import { packFolder } from '../../../../src/core/deploy/pack/packFolder';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { openProject } from '../../../src/core/deploy/project/facts/project';
+import { listMembers } from '../../../src/core/deploy/project/facts/workspace';
+import { writeDraft } from '../../../src/core/deploy/drafts/writeDraft';
+import { findFallback } from '../../../src/core/deploy/drafts/fallbacks';
+import { packFolder } from '../../../src/core/deploy/pack/packFolder';
 import { folderOf, planIn, type Files } from './plans';
 
 const manifest = (name: string, scripts: object, ...packages: string[]): string =>

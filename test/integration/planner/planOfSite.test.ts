@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
-import type { Choices } from '../../../../src/core/deploy/drafts/planner';
+import type { Choices } from '../../../src/core/deploy/drafts/planner';
 
 async function planOf(t: TestContext, files: Files, choices?: Choices) {
   const made = await planIn(await folderOf(t, files), choices);

@@ -3,8 +3,8 @@ import { symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { interpolate } from '../../../../src/core/deploy/env/interpolate';
-import { ClusterError } from '../../../../src/core/model/errors';
+import { interpolate } from '../../../src/core/deploy/env/interpolate';
+import { ClusterError } from '../../../src/core/model/errors';
 import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv, type Files } from './plans';
 
 describe('A plan', () => {

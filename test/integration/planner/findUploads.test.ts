@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { packFolder } from '../../../../src/core/deploy/pack/packFolder';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { packFolder } from '../../../src/core/deploy/pack/packFolder';
 import { planIn } from './plans';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { withNewAddress } from '../../../../src/core/deploy/addresses/newAddresses';
+import { withNewAddress } from '../../../src/core/deploy/addresses/newAddresses';
 import { draftPlanOf, type Files } from './plans';
 
 const PAGES = '${{site.url}}';

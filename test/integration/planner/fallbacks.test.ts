@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readFolder } from '../../../../src/planner/facts/folder';
-import { draftsOf } from '../../../../src/planner/templates/drafts';
-import { findFallback } from '../../../../src/core/deploy/drafts/fallbacks';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { readFolder } from '../../../src/planner/facts/folder';
+import { draftsOf } from '../../../src/planner/templates/drafts';
+import { findFallback } from '../../../src/core/deploy/drafts/fallbacks';
 import { folderOf } from './plans';
 
 const recorded = (name: string): string => readFileSync(`test/fixtures/failures/steps/${name}.txt`, 'utf8');

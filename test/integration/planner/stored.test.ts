@@ -1,18 +1,18 @@
 /**
  * Each test project has its whole Dockerfile and deis.jsonc in a file NAME.stored beside it, so that every change shows as a diff. To renew them:
- *   DEIS_RENEW=1 npm run test:unit -- deploy/stored
+ *   DEIS_RENEW=1 npm run test:integration -- planner/stored
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile/parse';
-import { readPorts } from '../../../../src/core/deploy/dockerfile/exposedPorts';
-import type { Note } from '../../../../src/core/deploy/project/frameworks/framework';
-import { draftFolder } from '../../../../src/planner/plan/draftFolder';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { findProblem, parseDockerfile } from '../../../src/core/deploy/dockerfile/parse';
+import { readPorts } from '../../../src/core/deploy/dockerfile/exposedPorts';
+import type { Note } from '../../../src/core/deploy/project/frameworks/framework';
+import { draftFolder } from '../../../src/planner/plan/draftFolder';
 import { folderOf, type Files } from './plans';
-import type { NewFiles } from '../../../../src/core/deploy/drafts/writeDraft';
+import type { NewFiles } from '../../../src/core/deploy/drafts/writeDraft';
 
 const FIXTURES = 'test/fixtures';
 /** Each folder in these is a project that other tests deploy. */

@@ -4,16 +4,16 @@ import { mkdtemp } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { nameApps } from '../../../../src/core/deploy/file/appFile';
-import { offerOwnValues } from '../../../../src/core/deploy/file/ownValues';
-import { parseAppFile } from '../../../../src/core/deploy/file/parse';
-import { readTables } from '../../../../src/core/deploy/file/readTables';
-import { NO_APP } from '../../../../src/core/deploy/flow/file/readDeclared';
-import { warningsOfDraft } from '../../../../src/core/deploy/flow/programQuestions';
-import { draftFolder } from '../../../../src/planner/plan/draftFolder';
-import { describeWriting } from '../../../../src/core/deploy/drafts/writeDraft';
-import type { Choices } from '../../../../src/core/deploy/drafts/planner';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { nameApps } from '../../../src/core/deploy/file/appFile';
+import { offerOwnValues } from '../../../src/core/deploy/file/ownValues';
+import { parseAppFile } from '../../../src/core/deploy/file/parse';
+import { readTables } from '../../../src/core/deploy/file/readTables';
+import { NO_APP } from '../../../src/core/deploy/flow/file/readDeclared';
+import { warningsOfDraft } from '../../../src/core/deploy/flow/programQuestions';
+import { draftFolder } from '../../../src/planner/plan/draftFolder';
+import { describeWriting } from '../../../src/core/deploy/drafts/writeDraft';
+import type { Choices } from '../../../src/core/deploy/drafts/planner';
 
 export type Files = Record<string, string>;
 

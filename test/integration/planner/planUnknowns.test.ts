@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { compose, dependencies, Dockerfile, folderOf, having, planIn, planOf, withEnv } from './plans';
-import { withNewAddress } from '../../../../src/core/deploy/addresses/newAddresses';
+import { withNewAddress } from '../../../src/core/deploy/addresses/newAddresses';
 
 const PG = dependencies('pg');
 

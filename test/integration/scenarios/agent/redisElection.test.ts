@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { describeRedis } from '../../../../src/agent/redis/status';
 import { createRandom } from '../../../faults/random.mjs';
 import { IS_LONG } from '../../../form';
-import { RedisNodes, type RedisNode } from '../../../unit/agent/fakes/redisNodes';
+import { RedisNodes, type RedisNode } from './fakes/redisNodes';
 
 const explain = ({ log, store }: RedisNodes): string => [...log, JSON.stringify(store)].join('\n');
 

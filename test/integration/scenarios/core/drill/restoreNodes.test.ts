@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { DrillRecords } from '../../../../src/core/drill/recordDrill';
-import type { Operator } from '../../../../src/core/operator';
-import { SPEC } from '../../../samples';
-import { context, Harness } from '../../fakes/harness';
+import { DrillRecords } from '../../../../../src/core/drill/recordDrill';
+import type { Operator } from '../../../../../src/core/operator';
+import { SPEC } from '../../../../samples';
+import { context, Harness } from '../../../../unit/fakes/harness';
 
 describe('A fault drill whose window was killed', () => {
   let harness: Harness;

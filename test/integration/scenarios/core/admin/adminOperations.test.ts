@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import type { Operator } from '../../../../src/core/operator';
-import { code, context, Harness } from '../../fakes/harness';
-import { SPEC } from '../../../samples';
+import type { Operator } from '../../../../../src/core/operator';
+import { code, context, Harness } from '../../../../unit/fakes/harness';
+import { SPEC } from '../../../../samples';
 
 describe('Administrator commands', () => {
   let harness: Harness;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { updateApp } from '../../../src/agent/cluster/appRecord';
-import { keepRoutes } from '../../../src/agent/daemon/keepRoutes';
-import { listGates, tokenOf } from '../../../src/agent/router/gates';
-import { haproxyFiles } from '../../../src/agent/router/haproxyConfig';
-import { planRoutes, type Routing } from '../../../src/agent/router/routes';
-import { repeat, SECOND } from '../../../src/agent/system/timing';
-import type { Container } from '../../../src/protocol';
-import { FakeCluster } from './fakes/fakeCluster';
+import { updateApp } from '../../../../src/agent/cluster/appRecord';
+import { keepRoutes } from '../../../../src/agent/daemon/keepRoutes';
+import { listGates, tokenOf } from '../../../../src/agent/router/gates';
+import { haproxyFiles } from '../../../../src/agent/router/haproxyConfig';
+import { planRoutes, type Routing } from '../../../../src/agent/router/routes';
+import { repeat, SECOND } from '../../../../src/agent/system/timing';
+import type { Container } from '../../../../src/protocol';
+import { FakeCluster } from '../../../unit/agent/fakes/fakeCluster';
 
 const WEB: Container = { id: 'a'.repeat(12), app: 'shop', type: 'web', number: 1, version: 1, state: 'up', port: 4000 };
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { ClusterError } from '../../../../../src/core/model/errors';
-import type { Operator } from '../../../../../src/core/operator';
-import { unitPlan } from '../../../../../src/platforms/deis/units/unitSteps';
-import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
-import { storeOnFourNodes } from '../../../../../practice/test/unit/node/store';
-import { JournalFile } from '../../../../../src/core/steps/journalFile';
-import { unitsPart } from '../../../../../src/platforms/deis/repair/unitsPart';
-import { onMessage } from '../../../../onMessage';
-import { SETTINGS, SPEC } from '../../../../samples';
-import { code, context, FakeObserver, Harness, OWN_KEY } from '../../../fakes/harness';
-import { runOnHosts } from '../nodes/hostsRun';
+import { ClusterError } from '../../../../../../src/core/model/errors';
+import type { Operator } from '../../../../../../src/core/operator';
+import { unitPlan } from '../../../../../../src/platforms/deis/units/unitSteps';
+import { disposeClusters } from '../../../../../../practice/test/unit/node/fakes';
+import { storeOnFourNodes } from '../../../../../../practice/test/unit/node/store';
+import { JournalFile } from '../../../../../../src/core/steps/journalFile';
+import { unitsPart } from '../../../../../../src/platforms/deis/repair/unitsPart';
+import { onMessage } from '../../../../../onMessage';
+import { SETTINGS, SPEC } from '../../../../../samples';
+import { code, context, FakeObserver, Harness, OWN_KEY } from '../../../../../unit/fakes/harness';
+import { runOnHosts } from '../../../../../unit/platforms/deis/nodes/hostsRun';
 
 const ROUTER = 'deis-router@1.service';
 

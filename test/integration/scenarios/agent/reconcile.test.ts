@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { applyServices } from '../../../src/agent/apps/containers/services';
-import { readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/appRecord';
-import { claimDomain } from '../../../src/agent/cluster/domainRecord';
-import { updateTurn } from '../../../src/agent/cluster/turnRecord';
-import { Reconciler } from '../../../src/agent/daemon/reconcile';
-import { LABEL } from '../../../src/agent/docker/containers';
-import { repeat, SECOND } from '../../../src/agent/system/timing';
-import { BUILD, FakeCluster } from './fakes/fakeCluster';
+import { applyServices } from '../../../../src/agent/apps/containers/services';
+import { readApp, removeAppRecord, updateApp } from '../../../../src/agent/cluster/appRecord';
+import { claimDomain } from '../../../../src/agent/cluster/domainRecord';
+import { updateTurn } from '../../../../src/agent/cluster/turnRecord';
+import { Reconciler } from '../../../../src/agent/daemon/reconcile';
+import { LABEL } from '../../../../src/agent/docker/containers';
+import { repeat, SECOND } from '../../../../src/agent/system/timing';
+import { BUILD, FakeCluster } from '../../../unit/agent/fakes/fakeCluster';
 
 /** Three nodes run the loop, and the leader has started one web process of `shop` on each. */
 async function withShop(test: TestContext) {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { clusterTag } from '../../../../src/core/model/cluster/cluster';
-import type { Operator } from '../../../../src/core/operator';
-import { tokenSecret } from '../../../../src/core/model/cluster/secretKeys';
-import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
-import { SPEC } from '../../../samples';
+import { clusterTag } from '../../../../../src/core/model/cluster/cluster';
+import type { Operator } from '../../../../../src/core/operator';
+import { tokenSecret } from '../../../../../src/core/model/cluster/secretKeys';
+import { code, context, Harness, OWN_KEY } from '../../../../unit/fakes/harness';
+import { SPEC } from '../../../../samples';
 
 const BARE = { ...SPEC, provider: 'digitalocean' as const, installPlatform: false, openPorts: false };
 const TOKEN = tokenSecret('digitalocean');

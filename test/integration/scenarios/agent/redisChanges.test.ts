@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { createRandom } from '../../faults/random.mjs';
+import { createRandom } from '../../../faults/random.mjs';
 import { RedisNodes } from './fakes/redisNodes';
 
 async function start(test: TestContext) {

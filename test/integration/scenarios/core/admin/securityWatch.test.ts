@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { SecurityWatch, type SecuritySeen } from '../../../../src/core/admin/securityWatch';
-import type { Operator } from '../../../../src/core/operator';
-import { SPEC } from '../../../samples';
-import { context, Harness, OWN_KEY } from '../../fakes/harness';
+import { SecurityWatch, type SecuritySeen } from '../../../../../src/core/admin/securityWatch';
+import type { Operator } from '../../../../../src/core/operator';
+import { SPEC } from '../../../../samples';
+import { context, Harness, OWN_KEY } from '../../../../unit/fakes/harness';
 
 describe('What the Security section knows of a platform', () => {
   let harness: Harness;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Bench } from '../../../core/watch/bench';
-import { machineId } from '../../../core/watch/fakeWorld';
+import { Bench } from '../../../../../unit/core/watch/bench';
+import { machineId } from '../../../../../unit/core/watch/fakeWorld';
 
 const bench = new Bench();
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/model/errors';
-import type { Operator } from '../../../../src/core/operator';
-import { onMessage } from '../../../onMessage';
-import { SPEC } from '../../../samples';
-import { context, Harness, OWN_KEY } from '../../fakes/harness';
+import { ClusterError } from '../../../../../src/core/model/errors';
+import type { Operator } from '../../../../../src/core/operator';
+import { onMessage } from '../../../../onMessage';
+import { SPEC } from '../../../../samples';
+import { context, Harness, OWN_KEY } from '../../../../unit/fakes/harness';
 
 const BARE = { ...SPEC, instances: 3, installPlatform: false };
 

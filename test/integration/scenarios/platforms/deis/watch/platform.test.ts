@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { platformUnits, UNIT_NAMES } from '../../../../../src/platforms/deis/model/platformUnits';
-import { ROUTER_COUNT_KEY } from '../../../../../src/platforms/deis/model/routerCount';
-import type { DesiredState } from '../../../../../src/platforms/deis/model/units';
-import { PRACTICE_SPEC } from '../../../../samples';
-import { Bench } from '../../../core/watch/bench';
+import { platformUnits, UNIT_NAMES } from '../../../../../../src/platforms/deis/model/platformUnits';
+import { ROUTER_COUNT_KEY } from '../../../../../../src/platforms/deis/model/routerCount';
+import type { DesiredState } from '../../../../../../src/platforms/deis/model/units';
+import { PRACTICE_SPEC } from '../../../../../samples';
+import { Bench } from '../../../../../unit/core/watch/bench';
 
 const isKnownAsGlobal = (name: string): boolean => UNIT_NAMES.globalUnits?.includes(name) === true;
 

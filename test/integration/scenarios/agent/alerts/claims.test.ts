@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { AlertWatch } from '../../../../src/agent/alerts/alertWatch';
-import { changeRecord, openOwnLedger } from '../../../../src/agent/alerts/ledgers';
-import { writeTestMessage } from '../../../../src/agent/alerts/messages';
-import { ALERTS_NAME, EMPTY_LEDGER } from '../../../../src/agent/cluster/alertsRecord';
-import { createRecord } from '../../../../src/agent/cluster/recordStore';
-import { repeat, SECOND } from '../../../../src/agent/system/timing';
-import { FakeCluster, type FakeNode } from '../fakes/fakeCluster';
+import { AlertWatch } from '../../../../../src/agent/alerts/alertWatch';
+import { changeRecord, openOwnLedger } from '../../../../../src/agent/alerts/ledgers';
+import { writeTestMessage } from '../../../../../src/agent/alerts/messages';
+import { ALERTS_NAME, EMPTY_LEDGER } from '../../../../../src/agent/cluster/alertsRecord';
+import { createRecord } from '../../../../../src/agent/cluster/recordStore';
+import { repeat, SECOND } from '../../../../../src/agent/system/timing';
+import { FakeCluster, type FakeNode } from '../../../../unit/agent/fakes/fakeCluster';
 
 /** Three nodes run the loop for alerts on the real records. `onSend` is called when the webhook has a message. */
 async function withAlerts(test: TestContext, onSend: (node: FakeNode) => unknown = () => undefined) {

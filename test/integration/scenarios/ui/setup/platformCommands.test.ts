@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import type { ClusterSpec } from '../../../../src/core/model/cluster/cluster';
-import type { GuideStep } from '../../../../src/core/model/cluster/guideSteps';
-import type { ClusterSnapshot } from '../../../../src/core/model/cluster/snapshot';
-import { openPorts } from '../../../../src/ui/admin/openPorts';
-import { platformCommand } from '../../../../src/ui/admin/platform';
-import type { Command, Services } from '../../../../src/ui/calls/services';
-import { LazyOperator } from '../../../../src/ui/lazyOperator';
-import { tellNextStep } from '../../../../src/ui/setup/nextStep';
-import { Target } from '../../../../src/ui/target';
-import { SPEC } from '../../../samples';
-import { context, Harness } from '../../fakes/harness';
+import type { ClusterSpec } from '../../../../../src/core/model/cluster/cluster';
+import type { GuideStep } from '../../../../../src/core/model/cluster/guideSteps';
+import type { ClusterSnapshot } from '../../../../../src/core/model/cluster/snapshot';
+import { openPorts } from '../../../../../src/ui/admin/openPorts';
+import { platformCommand } from '../../../../../src/ui/admin/platform';
+import type { Command, Services } from '../../../../../src/ui/calls/services';
+import { LazyOperator } from '../../../../../src/ui/lazyOperator';
+import { tellNextStep } from '../../../../../src/ui/setup/nextStep';
+import { Target } from '../../../../../src/ui/target';
+import { SPEC } from '../../../../samples';
+import { context, Harness } from '../../../../unit/fakes/harness';
 
 const LAST_STEP: GuideStep = { id: 'openPorts', command: '', explanation: '', isDone: false };
 

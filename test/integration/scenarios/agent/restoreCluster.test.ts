@@ -16,7 +16,13 @@ import { readState, type State } from '../../../../src/agent/cluster/state';
 import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { claimApp, restoreGitKeys } from '../../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../../src/agent/restore/cluster/endPause';
-import { chooseDump, describeApp, domainsOf, findObstacle, stateOf } from '../../../../src/agent/restore/cluster/findApps';
+import {
+  chooseDump,
+  describeApp,
+  domainsOf,
+  findObstacle,
+  stateOf,
+} from '../../../../src/agent/restore/cluster/findApps';
 import { withConfiguration } from '../../../../src/agent/restore/cluster/finishApp';
 import { parseContents, type Contents, type SavedApp } from '../../../../src/agent/backups/contents';
 import { describeCluster } from '../../../../src/agent/backups/saveApps';

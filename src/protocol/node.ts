@@ -6,6 +6,8 @@ export const SOCKET_PATH = '/run/deis/agent.sock';
 export const CALL_PATH = '/call';
 /** This path and `STREAM_COMMAND` keep the released name for a stream. */
 export const STREAM_PATH = '/job';
+export const STREAM_INTERRUPTED =
+  'The agent on this node stopped during the request. Check the state of the app, then try again.';
 /** Every router answers paths that begin with it with 200, for any host that is not an app's. */
 export const HEALTH_PATH = '/health-check';
 

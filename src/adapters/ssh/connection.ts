@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { Client, ShellOptions } from 'ssh2';
+import type { Client, ClientChannel, ShellOptions } from 'ssh2';
 import { ClusterError, invalidInput, timedOut } from '../../core/model/errors';
 import type { Clock, Disposable } from '../../core/ports/host';
 import type {
@@ -16,7 +16,7 @@ import { linkSignals } from '../net/abort';
 import { Channels, closed, orElse, session, type Opener } from './channels';
 import { run } from './exec';
 import { toLine } from './hostKeys';
-import { describeTarget, requestOverChannel } from './httpOverChannel';
+import { describeTarget, relayOverChannel, requestOverChannel } from './httpOverChannel';
 import { commandLine } from './quote';
 import { shellOver } from './shell';
 import { SpareChannels } from './spareChannels';
@@ -63,12 +63,22 @@ export class Connection {
   async exec(command: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
     const line = commandLine(command);
     const what = `${programOf(command)} on ${this.endpoint.name}`;
-    const { stdin, stdinStream, onStdout } = options;
-    const open = session((client, done) => client.exec(line, done));
+    const { stdin, stdinStream, onStdout, relaysTo } = options;
+    const spares = relaysTo && this.#spares.get(relaysTo.socketPath);
+    let spare: ClientChannel | undefined;
+    const start = session((client, done) => client.exec(line, done));
+    const open: Opener = (client, done) => {
+      spare = spares?.take();
+      if (spare === undefined) start(client, done);
+      else done(undefined, spare);
+    };
     return await this.#within({ what, ...options, timeoutMs: options.timeoutMs ?? EXEC_MS }, async (signal, progress) =>
       this.#channels.use(recordingStart(progress, open), signal, (channel) => {
         progress.isOpened = true;
-        return run(channel, { what, stdin, stdinStream, onStdout, signal });
+        const work = { what, stdin, stdinStream, onStdout, signal };
+        if (relaysTo === undefined || channel !== spare) return run(channel, work);
+        spares?.refill();
+        return relayOverChannel(channel, relaysTo.path, work);
       }),
     );
   }

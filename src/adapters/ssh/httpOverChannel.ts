@@ -1,9 +1,10 @@
 import http from 'node:http';
-import type { Duplex } from 'node:stream';
+import { Readable, type Duplex } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 import { ClusterError } from '../../core/model/errors';
-import type { HttpReply, HttpRequest } from '../../core/ports/nodeConnection';
+import type { ExecResult, HttpReply, HttpRequest } from '../../core/ports/nodeConnection';
 import { abortReason } from '../net/abort';
+import type { ExecRun } from './exec';
 
 /** fleet's list of 500 units is about 1 MiB. */
 const MAX_BODY_BYTES = 16 * 1024 * 1024;
@@ -61,6 +62,36 @@ export function requestOverChannel(
       });
     });
     sent.end(request.body?.text);
+  });
+}
+
+/** Does the work of a command that posts its input to `path`, and prints the reply. */
+export function relayOverChannel(
+  channel: ClientChannel,
+  path: string,
+  { what, stdin = '', stdinStream = Readable.from([stdin]), onStdout, signal }: ExecRun,
+): Promise<ExecResult> {
+  return new Promise((resolve, reject) => {
+    const settled = new AbortController();
+    // With keep-alive, the server can answer while the input is still on the way.
+    const headers = { host: 'localhost', connection: 'keep-alive' };
+    const sent = new http.ClientRequest({ createConnection: () => asSocket(channel), method: 'POST', path, headers });
+    const fail = (error: Error): void => {
+      settled.abort();
+      sent.destroy();
+      reject(error);
+    };
+    const breakOff = (): void => fail(new ClusterError(`The reply of ${what} is incomplete.`, { code: 'badReply' }));
+    signal.addEventListener('abort', () => fail(abortReason(signal)), { once: true, signal: settled.signal });
+    stdinStream.on('error', fail);
+    sent.on('error', breakOff).on('response', (response) => {
+      response.setEncoding('utf8').on('data', (text: string) => onStdout?.(text));
+      response.on('error', breakOff).on('end', () => {
+        settled.abort();
+        resolve({ exitCode: 0, signal: null, stdout: '', stderr: '' });
+      });
+    });
+    stdinStream.pipe(sent);
   });
 }
 

@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { SOCKET_PATH, STREAM_PATH } from '../../protocol/node';
+import { SOCKET_PATH, STREAM_INTERRUPTED, STREAM_PATH } from '../../protocol/node';
 import { AgentError } from '../errors';
 import { open } from '../system/http';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -14,10 +14,7 @@ export async function relayStream(): Promise<void> {
   });
   await pipeline(reply, process.stdout, { end: false }).catch((error: unknown) => {
     reportIfUnexpected(error);
-    throw new AgentError(
-      'interrupted',
-      'The agent on this node stopped during the request. Check the state of the app, then try again.',
-    );
+    throw new AgentError('interrupted', STREAM_INTERRUPTED);
   });
   await new Promise((resolve) => process.stdout.write('', resolve));
 }

@@ -27,6 +27,11 @@ export interface ExecOptions {
   /** Timeout in provider milliseconds; default 30 000. `Infinity` for a command that follows a log. */
   readonly timeoutMs?: number;
   readonly onStdout?: (text: string) => void;
+  /**
+   * The command only posts its input to this unix socket, and prints the reply. If a channel to the socket has been opened ahead, the
+   * adapter does that itself, and rejects with badReply if the reply breaks off.
+   */
+  readonly relaysTo?: { readonly socketPath: string; readonly path: string };
 }
 
 export interface ExecResult {

@@ -6,13 +6,16 @@ import { it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { createRepository, run } from '../git/userGit';
 import { eventually } from '../rig/eventually';
+import { docker } from '../rig/nodes';
 import { context } from '../rig/window';
 import { deploy, visit } from './apps';
 import { emptyCluster, withOneProcess } from './cluster';
 
 it('A migration is never cut off', { timeout: 300_000 }, async (t) => {
   const cluster = await emptyCluster(t);
-  const { id, apps, onAll } = cluster;
+  const { id, apps, nodes, onAll } = cluster;
+  const withoutSsh = (script: string) =>
+    Promise.all(nodes.map(({ container }) => docker(['exec', container, 'sh', '-c', script])));
   const { folder, commit, addRemote } = await createRepository(cluster, 'shop');
   await commit('old');
   const { address } = await deploy(cluster, 'shop', withOneProcess({ kind: 'docker', folder }));
@@ -22,7 +25,7 @@ it('A migration is never cut off', { timeout: 300_000 }, async (t) => {
   const Procfile =
     'release: echo $((6 * 7)) tables; until [ -e /go ]; do sleep 1; done; yes $(seq 500) | head -c 30000000';
   const letItGoOn = () =>
-    onAll(`for id in $(docker ps -q --filter label=${LABEL.owner}); do docker exec $id touch /go; done`);
+    withoutSsh(`for id in $(docker ps -q --filter label=${LABEL.owner}); do docker exec $id touch /go; done`);
 
   await t.test('the release command of an interrupted push finishes, and nothing is released', async () => {
     writeFileSync(path.join(folder, 'Procfile'), Procfile);
@@ -44,8 +47,8 @@ it('A migration is never cut off', { timeout: 300_000 }, async (t) => {
     const write = (text: string) => void (text.includes('42 tables') && started.dispatchEvent(new Event('line')));
     const deploying = deploy(cluster, 'shop', { kind: 'docker', folder }, { write });
     await Promise.race([once(started, 'line'), deploying]);
-    // The process that passes the job's output to SSH stops reading it.
-    const signalJob = (name: string) => onAll(`pgrep -f '^node .*agent.cjs job$' | xargs -r kill -${name}`);
+    // The process that passes the job's output to the window stops reading it.
+    const signalJob = (name: string) => withoutSsh(`pgrep -u core sshd | xargs -r kill -${name}`);
     await signalJob('STOP');
     await letItGoOn();
     try {

@@ -11,6 +11,8 @@ import {
   needOf,
   oldAgentsMessage,
   STREAM_COMMAND,
+  STREAM_INTERRUPTED,
+  STREAM_PATH,
   AgentEvent,
   type StreamName,
   STREAMS,
@@ -176,6 +178,9 @@ export interface StreamOptions {
   readonly by?: string | undefined;
 }
 
+/** The streams of a deploy. Starting their relay would cost each two round trips and a process of Node.js. */
+const WITHOUT_RELAY: readonly StreamName[] = ['prepareArchive', 'prepareImage', 'releasePrepared'];
+
 /** Runs a stream on this node, without a time limit. */
 export async function runStream<Name extends StreamName>(
   node: NodeConnection,
@@ -192,11 +197,15 @@ export async function runStream<Name extends StreamName>(
     archive === undefined
       ? { stdin: request }
       : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
+  const relay = WITHOUT_RELAY.includes(name) && { relaysTo: { socketPath: SOCKET_PATH, path: STREAM_PATH } };
   try {
     const send = () =>
-      runProgram(node, STREAM_COMMAND, STREAMS[name].result, { ...options, ...stdin, timeoutMs: Infinity }).catch(
-        explainRefusal(node, needOf(name, input)),
-      );
+      runProgram(node, STREAM_COMMAND, STREAMS[name].result, {
+        ...options,
+        ...stdin,
+        ...relay,
+        timeoutMs: Infinity,
+      }).catch(explainRefusal(node, needOf(name, input)));
     return (await sendOnce(node, name, input, send)) as Result<Name>;
   } finally {
     archive?.destroy();
@@ -237,6 +246,9 @@ export async function runProgram(
   const signal = AbortSignal.any([options.signal, broken.signal]);
   const ended = await node
     .exec(command, { ...options, signal, onStdout })
+    .catch((error: unknown) => {
+      throw ClusterError.is(error, 'badReply') ? new AgentFailure('interrupted', STREAM_INTERRUPTED) : error;
+    })
     .finally(() => broken.signal.throwIfAborted());
   if (last === undefined) throw exitFailure(node, command, ended);
   return resultOf(node, last, result);

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import ssh2, { type ServerChannel } from 'ssh2';
 import { SpareChannels } from '../../../../src/adapters/ssh/spareChannels';
 import type { Clock } from '../../../../src/core/ports/host';
-import type { HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
+import type { ExecOptions, HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { endpointOf, gatewayTo, heldDeadline, makeKey, startSshd, type Behaviour } from './labSshd';
 
 const hostKey = makeKey();
@@ -14,12 +16,18 @@ const userKey = makeKey();
 const REQUEST_MS = 15_000;
 const get: HttpRequest = { target: { socketPath: '/var/run/fleet.sock' }, method: 'GET', path: '/fleet/v1/machines' };
 
+const onExec = (channel: ServerChannel): void => {
+  channel.write('the command');
+  channel.exit(0);
+  channel.end();
+};
+
 async function withNode(
   onForward: Behaviour['onForward'],
   test: (node: NodeConnection) => Promise<void>,
   options: { clock?: Clock } = {},
 ): Promise<void> {
-  const sshd = await startSshd({ hostKeys: [hostKey], userKey, ...(onForward && { onForward }) });
+  const sshd = await startSshd({ hostKeys: [hostKey], userKey, onExec, ...(onForward && { onForward }) });
   const gateway = gatewayTo(sshd.port, options);
   try {
     await test(await gateway.connect(endpointOf([hostKey], userKey)));
@@ -195,4 +203,83 @@ describe('Requests that open their channels ahead', () => {
       }
     });
   });
+});
+
+describe('A command that only relays to a socket', () => {
+  const socketPath = '/run/agent.sock';
+  const relaysTo = { socketPath, path: '/job' };
+
+  /** Resolves with what it has printed. */
+  async function relay(node: NodeConnection, options: ExecOptions): Promise<string> {
+    let printed = '';
+    await node.exec(['relay'], { relaysTo, onStdout: (text) => (printed += text), ...options });
+    return printed;
+  }
+
+  function withSpares(handle: http.RequestListener, test: (node: NodeConnection) => Promise<void>): Promise<void> {
+    const server = http.createServer((request, reply) =>
+      request.url === '/job' ? handle(request, reply) : reply.end(),
+    );
+    return withNode(
+      (channel) => server.emit('connection', Object.assign(channel, { destroy: () => channel.close() })),
+      async (node) => {
+        await node.request({ ...get, target: { socketPath, opensAhead: true } });
+        await test(node);
+      },
+    );
+  }
+
+  function* endless(): Generator<Buffer> {
+    for (;;) yield Buffer.alloc(2 ** 16);
+  }
+
+  it('runs if no channel is open yet', () =>
+    withNode(undefined, async (node) => assert.equal(await relay(node, {}), 'the command')));
+
+  it('is left out again and again, for a text and for more bytes than a window holds', () =>
+    withSpares(
+      async (request, reply) => reply.end(`Größe: ${(await buffer(request)).length}`),
+      async (node) => {
+        for (let count = 0; count < 6; count++) assert.equal(await relay(node, { stdin: 'ä' }), 'Größe: 2');
+        assert.equal(await relay(node, { stdinStream: Readable.from([Buffer.alloc(5e6)]) }), 'Größe: 5000000');
+      },
+    ));
+
+  it('gets a refusal while its input is on the way', () =>
+    withSpares(
+      (_, reply) => reply.end('refused'),
+      async (node) => {
+        const stdinStream = Readable.from(endless());
+        assert.equal(await relay(node, { stdinStream }).finally(() => stdinStream.destroy()), 'refused');
+      },
+    ));
+
+  it('fails if the reply breaks off, and is not sent again', async () => {
+    let requests = 0;
+    await withSpares(
+      (request, reply) => reply.write(`${++requests}`, () => request.socket.destroy()),
+      (node) => assert.rejects(relay(node, {}), { code: 'badReply' }),
+    );
+    assert.equal(requests, 1);
+  });
+
+  for (const cause of ['is cancelled', 'loses its input'])
+    it(`ends the request when it ${cause}`, async () => {
+      const cancel = new AbortController();
+      const stdinStream = new Readable({ read: () => undefined });
+      stdinStream.push('the first part');
+      let closed: Promise<unknown> | undefined;
+      await withSpares(
+        (request, reply) => {
+          closed = once(reply, 'close');
+          request.on('error', () => undefined).resume();
+          if (cause === 'is cancelled') cancel.abort(new Error(cause));
+          else stdinStream.destroy(new Error(cause));
+        },
+        async (node) => {
+          await assert.rejects(relay(node, { stdinStream, signal: cancel.signal }), { message: cause });
+          await closed;
+        },
+      );
+    });
 });

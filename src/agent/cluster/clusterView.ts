@@ -8,7 +8,8 @@ import { Changes, now, SECOND } from '../system/timing';
 import type { SwarmFailure } from '../../protocol/upkeep';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { findSwarmFailure } from './swarmFailure';
-import { createStateReader, State, withLastReadable } from './state';
+import { State, withLastReadable } from './state';
+import { StateReader } from './stateReader';
 import { reportIfUnexpected } from '../system/unexpected';
 
 const FILE = `${STATE_FOLDER}/known.json`;
@@ -45,15 +46,22 @@ export const addressesOf = (members: readonly SwarmMember[]): string[] => [
   ...new Set(members.map(({ address }) => address).filter((address) => address !== '')),
 ];
 
+/** Stays the same while a change of an app only takes or frees its lock, builds or copies its image. */
+export function textWithoutLocks({ state, ...rest }: Known): string {
+  const unlocked = { change: undefined, prepared: undefined, builtOn: undefined, base: undefined };
+  return JSON.stringify([rest, { ...state, apps: state.apps.map((app) => ({ ...app, ...unlocked })) }]);
+}
+
 /** What Swarm last said. It is kept on disk, so that a node that starts without quorum still routes. */
 export class ClusterView {
   /** Announce here to have Swarm read soon. */
   readonly hints = new Changes();
   readonly #reads = pLimit(1);
-  readonly #readState = createStateReader(READ_MS);
+  readonly #records = new StateReader(READ_MS);
   readonly #answers: (address: string) => boolean;
   readonly #onChange: () => void;
   #known: Known;
+  #text: string;
   #saved: string;
   #majorityAt = -Infinity;
   #hasMissedRead = false;
@@ -62,7 +70,7 @@ export class ClusterView {
   constructor(known: Known, answers: (address: string) => boolean, onChange: () => void) {
     this.#answers = answers;
     this.#known = known;
-    this.#saved = JSON.stringify(known);
+    this.#text = this.#saved = JSON.stringify(known);
     this.#onChange = onChange;
   }
 
@@ -93,10 +101,29 @@ export class ClusterView {
     return this.#reads(work);
   }
 
+  /** For an event of Swarm. Without `configId`, it is about a member. */
+  noteEvent(configId?: string): void {
+    if (configId !== undefined) this.#records.noteEvent(configId);
+    this.hints.announce();
+  }
+
   refresh(): Promise<void> {
+    return this.#read(false);
+  }
+
+  /** For the loop. While all members are well, it relies on `noteEvent` for some seconds, and so need not read every record. */
+  follow(): Promise<void> {
+    return this.#read(true);
+  }
+
+  #read(isForLoop: boolean): Promise<void> {
     return this.#reads(async () => {
       try {
-        const [members, state] = await Promise.all([readMembers(READ_MS), this.#readState()]);
+        const areAllWell = this.#known.members.every(
+          ({ state, isReachable, address }) => state === 'ready' && isReachable && this.#answers(address),
+        );
+        const mayFollowEvents = isForLoop && areAllWell && !this.#hasMissedRead;
+        const [members, state] = await Promise.all([readMembers(READ_MS), this.#records.read(mayFollowEvents)]);
         const isListed = members.some(({ id }) => id === this.#known.nodeId);
         const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
         this.#majorityAt = hasMajority(members) ? now() : -Infinity;
@@ -118,8 +145,9 @@ export class ClusterView {
 
   async #keep(known: Known): Promise<void> {
     const text = JSON.stringify(known);
-    if (text !== JSON.stringify(this.#known)) {
+    if (text !== this.#text) {
       this.#known = known;
+      this.#text = text;
       this.#onChange();
     }
     if (text === this.#saved) return;

@@ -40,44 +40,45 @@ export const State = v.object({
 });
 export type State = v.InferOutput<typeof State>;
 
-const listRecords = (idleMs: number) =>
+export const listRecords = (idleMs: number) =>
   readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
 
 export const readState = async (idleMs = 10_000): Promise<State> => parseState(await listRecords(idleMs));
 
-/** Gives a `readState` for a loop. It parses the records again only if one has changed. */
-export function createStateReader(idleMs: number): () => Promise<State> {
-  let last: { readonly texts: string; readonly state: State } | undefined;
-  return async () => {
-    const configs = await listRecords(idleMs);
-    const texts = configs
-      .map(({ Spec }) => `${Spec.Name} ${Spec.Labels[RECORD]}`)
-      .sort()
-      .join();
-    if (texts !== last?.texts) last = { texts, state: parseState(configs) };
-    return last.state;
-  };
-}
+/** By their text: the records of the last read, with the schema that each has passed. Few of them change between two reads. */
+let lastParsed = new Map<string | undefined, { readonly record: unknown; schema?: v.GenericSchema }>();
 
 export function parseState(configs: v.InferOutput<typeof Config>[]): State {
-  const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
+  const entries = configs
+    .sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1))
+    .map((config) => {
+      const text = config.Spec.Labels[RECORD];
+      return [text, lastParsed.get(text) ?? { record: recordOf(config) }] as const;
+    });
+  lastParsed = new Map(entries);
+  const records = entries.map(([, { record }]) => record);
+  const all = <Schema extends v.GenericSchema>(schema: Schema) =>
+    entries.flatMap(([, parsed]) => {
+      if (parsed.schema === undefined && v.is(schema, parsed.record)) parsed.schema = schema;
+      return parsed.schema === schema ? [parsed.record as v.InferInput<Schema>] : [];
+    });
   const state = {
-    turn: records.find((record) => v.is(TurnRecord, record)),
-    reboots: records.find((record) => v.is(RebootsRecord, record)),
-    mover: records.find((record) => v.is(MoverRecord, record)),
-    cluster: records.find((record) => v.is(ClusterRecord, record)),
-    git: records.find((record) => v.is(GitRecord, record)),
-    apps: records.filter((record) => v.is(AppRecord, record)),
-    domains: records.filter((record) => v.is(DomainRecord, record)),
-    databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
-    redis: records.find((record) => v.is(RedisRecord, record)),
-    backups: records.find((record) => v.is(BackupsRecord, record)),
-    alerts: records.find((record) => v.is(AlertsRecord, record)),
-    databases: records.filter((record) => v.is(DatabaseRecord, record)),
-    cron: records.filter((record) => v.is(CronRecord, record)),
-    https: records.find((record) => v.is(HttpsRecord, record)),
-    certificates: records.filter((record) => v.is(CertificateRecord, record)),
-    installed: records.filter((record) => v.is(InstalledRecord, record)),
+    turn: all(TurnRecord)[0],
+    reboots: all(RebootsRecord)[0],
+    mover: all(MoverRecord)[0],
+    cluster: all(ClusterRecord)[0],
+    git: all(GitRecord)[0],
+    apps: all(AppRecord),
+    domains: all(DomainRecord),
+    databaseServer: all(DatabaseServerRecord)[0],
+    redis: all(RedisRecord)[0],
+    backups: all(BackupsRecord)[0],
+    alerts: all(AlertsRecord)[0],
+    databases: all(DatabaseRecord),
+    cron: all(CronRecord),
+    https: all(HttpsRecord)[0],
+    certificates: all(CertificateRecord),
+    installed: all(InstalledRecord),
   };
   const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
   return {

@@ -19,7 +19,7 @@ import { AppName } from '../../protocol/schemas';
 import { listGates } from '../router/gates';
 import { RequestKey } from '../router/goodAnswers';
 import { allNames, routedSettings } from '../router/routes';
-import { alignPause, MINUTE } from '../system/timing';
+import { alignPause, MINUTE, now } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
 import { answerSearch } from '../traffic/searchFiles';
 import { readOwnTraffic } from '../apps/logs/trafficQueries';
@@ -62,16 +62,28 @@ async function readReport(agent: Agent): Promise<Report> {
   };
 }
 
+/** All readers get their reports at the same moment, so they share one. */
+const SHARED_MS = 20;
+const lastReports = new WeakMap<Agent, { readonly count: number; readonly at: number; readonly line: Promise<string> }>();
+
+function shareReport(agent: Agent) {
+  const { count } = agent.news;
+  const last = lastReports.get(agent);
+  if (last?.count === count && now() - last.at < SHARED_MS) return last;
+  const next = { count, at: now(), line: readReport(agent).then((report) => `${JSON.stringify(report)}\n`) };
+  lastReports.set(agent, next);
+  return next;
+}
+
 /** With `follow`, each further report is another line of the same reply, which costs both agents much less than a request. */
 async function sendReports(agent: Agent, query: URLSearchParams, reply: ServerResponse): Promise<void> {
   const closed = signalOf(reply);
   let seen = Number(query.get('after'));
   do {
-    // All readers get theirs at the same moment.
     await agent.news.after(seen, alignPause(HOLD_MS, HOLD_MS));
-    const report = await readReport(agent);
-    seen = report.count;
-    reply.write(`${JSON.stringify(report)}\n`);
+    const { count, line } = shareReport(agent);
+    seen = count;
+    reply.write(await line);
     await drained(reply);
   } while (query.has('follow') && !closed.aborted);
 }

@@ -4,7 +4,7 @@ import { chmod, readFile, rm } from 'node:fs/promises';
 import { keepAuthorizedKeys } from '../access/authorizedKeys';
 import type { Agent } from '../apps/agent';
 import { removeAbandonedCommands } from '../apps/containers/oneOff';
-import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
+import { addressesOf, ClusterView, readKnown, textWithoutLocks } from '../cluster/clusterView';
 import { Peers, readReported } from '../cluster/peers';
 import { createSocketServer } from './socketServer';
 import { serveGit } from './gitSocket';
@@ -67,12 +67,16 @@ export async function serve(address: string, user: string): Promise<void> {
   const routeHints = new Changes();
   const memberHints = new Changes();
   const peers = new Peers(() => routeHints.announce());
+  let announced = '';
   const view: ClusterView = new ClusterView(
     await readKnown(),
     (member) => peers.answers(member),
     () => {
       peers.follow(addressesOf(view.known.members));
-      for (const hints of [routeHints, memberHints, images.hints, certificates.hints]) hints.announce();
+      images.hints.announce();
+      const text = textWithoutLocks(view.known);
+      if (text !== announced) for (const hints of [routeHints, memberHints, certificates.hints]) hints.announce();
+      announced = text;
     },
   );
   const images = new ImageStore(view, peers);
@@ -134,9 +138,9 @@ export async function serve(address: string, user: string): Promise<void> {
   const route = await keepRoutes(agent, certificates);
   const reconciler = new Reconciler(agent);
   recordTraffic(agent);
-  repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
+  repeat('cluster', 2 * SECOND, () => view.follow(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
-  repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
+  repeat('events', SECOND, () => containers.followEvents((configId) => view.noteEvent(configId)));
   await serveHolds(agent).catch((error: unknown) => log(`home pages: ${messageOf(error)}`));
   const health = new HealthWatch(containers, incidents);
   repeat('health checks', 2 * SECOND, () => containers.readFailures());
@@ -144,7 +148,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('health', SECOND, async () => {
     if (view.hasQuorum) await health.run(readReported(peers));
   });
-  repeat('router', SECOND, route, routeHints);
+  repeat('router', () => (router.isIntroducing ? SECOND / 10 : SECOND), route, routeHints);
   repeat('refused calls', 3 * SECOND, () => router.readRefusals());
   const names = new InternalNames();
   const addNames = () =>

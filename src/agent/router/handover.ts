@@ -10,6 +10,8 @@ const releaseOf = ({ app }: Route, { version }: Server): string => `${app}/${ver
 
 /** A browser may ask any router for the files of a page. So a new release serves pages only when all routers can find its files. */
 export class Handover {
+  /** A release waits for its turn. */
+  isIntroducing = false;
   readonly #releases = new Durations();
   readonly #spares = new Durations();
 
@@ -18,6 +20,7 @@ export class Handover {
     const { routes } = routing;
     const releases = routes.flatMap((route) => allProcesses(route).map((server) => releaseOf(route, server)));
     const known = new Set(this.#releases.longerThan(INTRODUCTION_MS, releases));
+    this.isIntroducing = releases.some((release) => !known.has(release));
     const spareIds = routes.flatMap(({ spares }) => spares.map(({ id }) => id));
     const expired = new Set(this.#spares.longerThan(SPARE_MS, spareIds));
     const handOver = (route: Route): Route => {

@@ -142,7 +142,7 @@ export class OwnContainers {
   }
 
   /** Ends when Docker does. `onSwarmEvent` hints at a change of records or members. */
-  async followEvents(onSwarmEvent: () => void): Promise<void> {
+  async followEvents(onSwarmEvent: (configId?: string) => void): Promise<void> {
     const stream = await openDocker('/events', {
       // A process that began to stop before the agent's start still needs its signal.
       query: { since: Math.floor((Date.now() - MINUTE) / SECOND) },
@@ -154,7 +154,7 @@ export class OwnContainers {
     });
     for await (const value of jsonLines(stream)) {
       const { Type, Action, Actor, timeNano } = v.parse(Event, value);
-      if (Type !== 'container') onSwarmEvent();
+      if (Type !== 'container') onSwarmEvent(Type === 'config' ? Actor.ID : undefined);
       if (Type !== 'container' || Actor.Attributes[LABEL.type] === undefined) continue;
       if (Action === 'kill' && !this.#stopping.has(Actor.ID)) void this.#drain(Actor, timeNano / 1e6);
       this.#noteHealth(Action, Actor.ID.slice(0, 12), timeNano / 1e6);

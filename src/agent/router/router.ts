@@ -65,6 +65,8 @@ export class Router {
   refusedCalls: RefusedCall[] = [];
   /** Gets the new requests to an app whenever the counters are read. */
   onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
+  /** Of `served`, for comparing it. */
+  #servedTexts = { whole: '', fixedPart: '' };
   readonly #counting = pLimit(1);
   readonly #address: string;
   readonly #haproxy: Installation;
@@ -80,11 +82,17 @@ export class Router {
     this.#haproxy = haproxy;
   }
 
+  /** `serve` should be called again soon, because a new release is about to get the visitors. */
+  get isIntroducing(): boolean {
+    return this.#handover.isIntroducing;
+  }
+
   /** Call it at least every second. */
   async serve(planned: Routing): Promise<void> {
     const old = this.served;
     const routing = this.#handover.apply((await this.#isCrowded()) ? { ...planned, isCrowded: true } : planned);
-    if (JSON.stringify(routing) === JSON.stringify(old)) return;
+    const whole = JSON.stringify(routing);
+    if (old !== undefined && whole === this.#servedTexts.whole) return;
     this.#rememberVersions(routing);
     const replaced = new Map<string, string | undefined>();
     try {
@@ -94,15 +102,17 @@ export class Router {
         if (replaced.get(file) !== text) await replaceFile(file, text, 0o600);
       }
       // A reload forgets which servers are down and leaves a process behind, so app processes are changed without a reload.
+      const fixedPart = fixedPartOf(routing);
       const isDone =
         old !== undefined &&
-        fixedPartOf(old) === fixedPartOf(routing) &&
+        fixedPart === this.#servedTexts.fixedPart &&
         (await this.#swap(old, routing).catch(fallBackTo(false)));
       // The process that a reload replaces still answers on the connections that it has.
       if (!isDone && old !== undefined)
         await this.#editMap(gateEntries(old), gateEntries(routing)).catch(reportIfUnexpected);
       if (!isDone) await this.#reload();
       this.served = routing;
+      this.#servedTexts = { whole, fixedPart };
     } catch (error) {
       this.served = undefined;
       // HAProxy could not restart with files that it refuses.

@@ -36,6 +36,18 @@ describe("An app's rotation", () => {
     assert.deepEqual(idsOf(plan(old, { ...old, health: 'failing' }, { state: 'stopping' }, {})), ['3', '0']);
   });
 
+  it('introduces a release to the other routers for half a second, and asks to be called until then', (t) => {
+    let time = 0;
+    t.mock.method(performance, 'now', () => time);
+    const handover = new Handover();
+    handover.apply(plan({ version: 1 }));
+    const seen = [1_000, 1_499, 1_500].map((at) => {
+      time = at;
+      return [idsOf(handover.apply(plan({ version: 1 }, {})))[0], handover.isIntroducing].join();
+    });
+    assert.deepEqual(seen, ['0,true', '0,true', '1,false']);
+  });
+
   it('gives up the files of an old release that never stops', (t) => {
     let time = 0;
     t.mock.method(performance, 'now', () => time);

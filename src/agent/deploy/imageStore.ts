@@ -5,12 +5,12 @@ import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/state';
 import { removeFromDocker, callDocker } from '../docker/api';
-import { flushImages, listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
+import { flushImages, hasImage, listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';
 import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../../protocol/rules';
 import { readDisk } from '../system/files';
-import { Changes, log, MINUTE, now } from '../system/timing';
+import { Changes, log, MINUTE, now, SECOND } from '../system/timing';
 import type { BaseImage } from './baseImage';
 import {
   copyImage,
@@ -26,6 +26,12 @@ import { runUnlessAborted } from '../system/queue';
 
 /** A node stores each image twice: compressed, and unpacked to about twice the size. */
 const PACKED_AND_UNPACKED = 3;
+
+/** Removing images takes a node longer than copying one. So it waits until no deploy has changed them for this time. */
+const QUIET_MS = 30 * SECOND;
+/** It does not wait with less free disk space than this, or for longer than `SWEEP_MS`. */
+const AMPLE_BYTES = 5 * LIMITS.diskReserveBytes;
+const SWEEP_MS = 5 * MINUTE;
 
 const baseTags = ({ apps }: State): string[] => [...new Set(apps.flatMap(({ base }) => base ?? []))];
 
@@ -58,10 +64,15 @@ export class ImageStore {
   readonly #writes = pLimit(1);
   readonly #view: ClusterView;
   readonly #peers: Peers;
-  #synced = { wanted: '', at: -Infinity };
-  #due: { readonly wanted: string; readonly tags: ReadonlySet<string> } | undefined;
-  /** What was wanted when the disk was last synced. */
-  #flushed = '';
+  /** What the last complete pass has aimed for. Undefined if another is due. */
+  #synced: string | undefined;
+  #sweepsAt = -Infinity;
+  #sweptAt = -Infinity;
+  #due: ReadonlySet<string> | undefined;
+  /** The images that were unpacked when the disk was last synced. */
+  #flushed: ReadonlySet<string> = new Set();
+  /** Those of them that were seen since the last sweep. */
+  #seen: ReadonlySet<string> = new Set();
   /** The space needed by the images that did not fit on the disk. */
   readonly #waitingBytes = new Map<string, number>();
 
@@ -112,7 +123,7 @@ export class ImageStore {
     return runUnlessAborted(
       this.#writes,
       async () => {
-        this.#synced.at = -Infinity;
+        this.#synced = undefined;
         await store();
         await claim();
         this.stored = new Set([...this.stored, tag]);
@@ -125,22 +136,31 @@ export class ImageStore {
     const keepsBases = (await this.#readSpareBytes()) > 0;
     const known = this.#view.known.state;
     const wanted = JSON.stringify([wantedTags(known), keepsBases ? baseTags(known) : []]);
-    if (wanted === this.#synced.wanted && now() - this.#synced.at < 5 * MINUTE) return;
+    const hasChanged = wanted !== this.#synced;
+    if (hasChanged) this.#sweepsAt = Math.min(now() + QUIET_MS, this.#sweptAt + SWEEP_MS);
+    const lacksRoom = this.#waitingBytes.size > 0 || !keepsBases || (await readDisk()).freeBytes < AMPLE_BYTES;
+    const sweeps = now() >= this.#sweepsAt || (hasChanged && lacksRoom);
+    if (!hasChanged && !sweeps) return;
     await this.#writes(async () => {
       try {
         this.stored = new Set(await listStoredTags());
         if (!this.#view.hasQuorum) return;
         // Only a fresh read may decide what is removed.
-        const state = await readState();
+        const state = sweeps ? await readState() : this.#view.known.state;
         const { kept, current } = wantedTags(state);
         const bases = keepsBases ? baseTags(state) : [];
-        if (isUnderstood(state)) await this.#removeOthers([...kept, ...bases], await listTags(REPOSITORY));
+        if (sweeps && isUnderstood(state)) await this.#removeOthers([...kept, ...bases], await listTags(REPOSITORY));
         await this.#copyMissing(kept);
         await this.#copyBases(bases);
         const ahead = bases.filter((tag) => this.stored.has(tag) && !this.#isBuiltHere(state, tag));
-        this.#due = { wanted, tags: new Set([...current, ...tagsStartedInTurns(state), ...ahead]) };
+        if (sweeps) {
+          this.#sweptAt = now();
+          this.#sweepsAt = now() + SWEEP_MS;
+          this.#seen = new Set();
+        }
+        this.#due = new Set([...current, ...tagsStartedInTurns(state), ...ahead]);
         this.copies.announce();
-        this.#synced = { wanted, at: now() };
+        this.#synced = wanted;
       } catch (error) {
         this.problem = messageOf(error);
         throw error;
@@ -153,20 +173,23 @@ export class ImageStore {
     const due = this.#due;
     if (due === undefined) return;
     this.#due = undefined;
+    const seen = this.#seen;
     try {
-      const unpacked = await listTags(REPOSITORY);
-      for (const tag of due.tags) {
-        if (unpacked.includes(tag)) continue;
+      for (const tag of due) {
+        if (seen.has(tag) || (await hasImage(imageName(tag)))) continue;
         if (await this.isFull()) throw new AgentError('diskFull', 'The disk is full.');
+        this.#flushed = new Set();
         await pullImage(imageName(tag));
       }
     } catch (error) {
       // The next `sync` may free some room, and asks again.
-      this.#synced.at = -Infinity;
+      this.#synced = undefined;
+      this.#sweptAt = -Infinity;
       throw error;
     }
-    if (due.wanted !== this.#flushed) await flushImages();
-    this.#flushed = due.wanted;
+    if ([...due].some((tag) => !this.#flushed.has(tag))) await flushImages();
+    this.#flushed = due;
+    if (seen === this.#seen) this.#seen = due;
   }
 
   /** The build unpacks its base itself. A pull would do the same work beside it. */

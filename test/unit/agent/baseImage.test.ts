@@ -148,6 +148,7 @@ describe('The base image of a running build', () => {
     await cluster.pass(600);
     assert.deepEqual(await copies(), ['stored', 'unpacked', 'unpacked']);
     await cluster.run(() => removeAppRecord('shop'));
+    await cluster.pass(40);
     assert.deepEqual(await copies(), ['none', 'none', 'none']);
   });
 

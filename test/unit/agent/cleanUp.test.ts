@@ -78,9 +78,60 @@ describe('The clean-up of images', () => {
     await cluster.run(({ images }) => images.sync());
     cluster.on(node, ({ images }) => void images.unpack());
     await cluster.run(() => updateApp('shop', (app) => ({ ...app, change: undefined })));
-    await cluster.pass(3);
-    await cluster.run(({ images }) => images.sync());
+    for (const seconds of [3, 30]) {
+      await cluster.pass(seconds);
+      await cluster.run(({ images }) => images.sync());
+    }
     assert.deepEqual([...node.registry.tags], ['current', 'previous']);
+  });
+
+  /** Gives the seconds until the node has removed the image of a change that has failed. */
+  async function removalAfter(test: TestContext, freeBytes: number, between?: (cluster: FakeCluster) => unknown) {
+    const { cluster, node, cleanUp } = await withImages(test);
+    await cluster.pass(3);
+    await cleanUp();
+    node.freeBytes = freeBytes;
+    await cluster.run(() => updateApp('shop', (app) => ({ ...app, change: undefined })));
+    let seconds = 0;
+    for (; seconds < 400 && node.registry.tags.has('next'); seconds += 15) {
+      await between?.(cluster);
+      await cluster.pass(15);
+      await cleanUp();
+    }
+    return seconds;
+  }
+
+  it('waits until the deploys have been over for half a minute', async (test) => {
+    assert.equal(await removalAfter(test, 9e9), 45);
+  });
+
+  it('does not wait on a disk with little room', async (test) => {
+    assert.equal(await removalAfter(test, 2e9), 15);
+  });
+
+  it('waits for five minutes at most', async (test) => {
+    let count = 0;
+    const deployAnother = (cluster: FakeCluster) => {
+      cluster.nodes[0].registry.tags.add(`other${++count}`);
+      return cluster.release('blog', { tag: `other${count}` });
+    };
+    assert.equal(await removalAfter(test, 9e9, deployAnother), 300);
+  });
+
+  it('syncs the disk for each new image, and unpacks a lost one again', async (test) => {
+    const { cluster, node, cleanUp } = await withImages(test);
+    const syncs = () => node.commands.filter((command) => command.startsWith('sync')).length;
+    await cluster.pass(3);
+    await cleanUp();
+    node.registry.tags.add('blog');
+    node.docker.addImage(imageName('blog'));
+    await cluster.release('blog', { tag: 'blog' });
+    await cluster.pass(3);
+    await cleanUp();
+    assert.equal(syncs(), 2);
+    node.docker.images = [];
+    await cluster.pass(30);
+    assert.deepEqual([(await cleanUp()).sort(), syncs()], [['blog', 'current', 'next'], 3]);
   });
 
   it('tries again to unpack once the disk has room', async (test) => {
@@ -114,6 +165,8 @@ describe('The clean-up of images', () => {
     assert.deepEqual(await cleanUp(), [...ALL, 'untagged']);
     node.docker.containers = [];
     await cluster.pass(3);
+    await cleanUp();
+    await cluster.pass(30);
     assert.deepEqual(await cleanUp(), ['current', 'next', 'previous', 'untagged']);
   });
 });

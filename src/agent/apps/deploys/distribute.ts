@@ -11,6 +11,8 @@ import { Durations, every, MINUTE, SECOND } from '../../system/timing';
 /** A node stores each image twice: unpacked, and compressed to about half the size. */
 const UNPACKED_AND_PACKED = 1.5;
 
+const POLL_MS = 75;
+
 const nameOf = ({ view }: Agent, address: string): string =>
   view.known.members.find((member) => member.address === address)?.hostname ?? address;
 
@@ -63,7 +65,7 @@ const isLeftOut = ({ view, peers }: Agent, address: string): boolean =>
 export async function waitForCopies(agent: Agent, stream: Stream, app: string, tag: string): Promise<void> {
   const failing = new Durations();
   let shown = '';
-  for await (const waited of every(150, stream.signal)) {
+  for await (const waited of every(POLL_MS, stream.signal)) {
     const nodes = await Promise.all(
       agent.peers.living.map(async (address) => ({ address, progress: await readProgress(address, app) })),
     );

@@ -30,6 +30,21 @@ describe('The input of a command', { skip: process.platform !== 'linux' && 'It n
     assert.ok(output.equals(Buffer.concat([...chunks, Buffer.from('END')])));
   });
 
+  it('travels in few frames of a limited size', async () => {
+    const sizes = [];
+    const small = Array.from({ length: 256 }, () => Buffer.alloc(2 ** 15));
+    for await (const part of inFrames(Readable.from(small))) if (part[0] === 0) sizes.push(part.length);
+    assert.ok(sizes.length < 32 && Math.max(...sizes) < 2 ** 21, sizes.join());
+  });
+
+  it('gets no last frame if it fails', async () => {
+    async function* failing() {
+      yield Buffer.from('half');
+      throw new Error('The client has left.');
+    }
+    await assert.rejects(buffer(inFrames(failing())), /has left/);
+  });
+
   it('never seems to end if it was cut off, as when the agent stops', async (t) => {
     for (const length of [0, 4, 100_000, -2, -1]) {
       const { output, signal } = await run(t, (await frames()).subarray(0, length));

@@ -68,6 +68,8 @@ export const AppRecord = v.looseObject({
   checkConnects: v.optional(v.boolean()),
   /** It also waits until the process has taken that connection. */
   checkWaits: v.optional(v.boolean()),
+  /** One run of it looks for the listener several times. */
+  checkLingers: v.optional(v.boolean()),
   /** It also asks the agent whether the process must wait because of its home page. */
   checkAsks: v.optional(v.boolean()),
   /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */

@@ -61,7 +61,8 @@ export const pathCheck = (port: number, path: string, host: string): Check => ({
   retries: 2,
 });
 
-const LISTENS = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6 || exit ${NOT_LISTENING}`;
+const FINDS_LISTENER = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6`;
+const LISTENS = `${FINDS_LISTENER} || exit ${NOT_LISTENING}`;
 const OWN_ADDRESS = `own=$(${BUSYBOX} ip -4 -o addr show scope global); own=\${own#*inet }`;
 
 /**
@@ -79,8 +80,16 @@ const serves = (port: number): string => `${OWN_ADDRESS}
 case $(LC_ALL=C ${BUSYBOX} timeout ${CLOSE_SECONDS} ${BUSYBOX} nc "\${own%%/*}" ${port} < /dev/null 2>&1 > /dev/null) in *refused*) exit ${REFUSES_IPV4} ;; esac
 ${LISTENS}`;
 
+/**
+ * Each run of a check costs more than many looks. So one run looks for the listener for two seconds, and the next follows at once. Any other
+ * failure makes a pause instead.
+ */
+const LINGERS = `looks=0
+until ${FINDS_LISTENER}; do [ $((looks += 1)) -lt 20 ] || exit ${NOT_LISTENING}; ${BUSYBOX} usleep 100000; done
+trap '[ $? = 0 ] || ${BUSYBOX} usleep 400000' EXIT`;
+
 /** What a check does besides looking for a listener. Each needs a newer agent than the one before. */
-export type Probe = 'none' | 'connects' | 'waits';
+export type Probe = 'none' | 'connects' | 'waits' | 'lingers';
 
 /** The program is looked up first, because BusyBox's shell prefers its own wget to the image's. */
 const FIND_CHECK = `program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }`;
@@ -102,9 +111,9 @@ function testCommand(port: number, check: Check | undefined, probe: Probe, homeP
   const pattern = listeningPattern(port);
   if (check === undefined && probe === 'none')
     return [BUSYBOX, 'grep', '-Eqs', pattern, '/proc/net/tcp', '/proc/net/tcp6'];
-  const connect = check === undefined && probe === 'waits' ? serves : accepts;
+  const connect = check === undefined && probe !== 'connects' ? serves : accepts;
   const script = [
-    LISTENS,
+    check === undefined && probe === 'lingers' ? LINGERS : LISTENS,
     ...(probe === 'none' ? [] : [connect(port)]),
     ...(homePageHost === undefined ? [] : [askAgent(homePageHost, check)]),
     ...(check === undefined ? [] : [RUN_CHECK]),
@@ -128,7 +137,7 @@ export function webHealthcheck(
     return {
       Test,
       StartPeriod: LIMITS.startSeconds.most * SECONDS,
-      StartInterval: SECONDS / 2,
+      StartInterval: SECONDS / (probe === 'lingers' ? 10 : 2),
       Interval: 30 * SECONDS,
       Timeout: 20 * SECONDS,
       Retries: 3,

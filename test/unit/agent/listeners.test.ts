@@ -47,8 +47,11 @@ describe('The check that connects as the routers do', () => {
   const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
   const running = withRelease(NEW, 'a', '', data);
 
-  function connects(app: AppRecord, sign = 'busybox nc'): boolean {
-    const agent = { view: { known: { state: { domains: [] } } } };
+  function connects(app: AppRecord, sign = 'busybox nc', agentVersion = 11): boolean {
+    const agent = {
+      view: { known: { members: [{}], state: { domains: [] } } },
+      peers: { lastReport: () => ({ agentVersion }) },
+    };
     const [target = assert.fail()] = serviceTargets(withCurrentCheck(agent as unknown as Agent, running, app));
     return JSON.stringify(serviceSpec(target, data.config, data.build)).includes(sign);
   }
@@ -62,6 +65,13 @@ describe('The check that connects as the routers do', () => {
     assert.equal(connects({ ...running, scale: { web: 5 } }), false);
     const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, 'none'));
     assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), 'd019d03bc8bf5183');
+  });
+
+  it('lingers in a new release once no leader would write the check of agent 10, which stays to the letter', () => {
+    const next = withRelease(running, 'b', '', data);
+    assert.deepEqual([connects(next, 'usleep'), connects(next, 'usleep', 10)], [true, false]);
+    const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, 'waits'));
+    assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), 'ddeaee09678c8a14');
   });
 
   it('waits for the process in a new release, and is otherwise that of agent 3 to the letter', () => {

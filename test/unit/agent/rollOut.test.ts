@@ -8,7 +8,7 @@ import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const old: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: { web: 1 }, restarts: {} };
 const data = { config: {}, build: BUILD };
-const PROCESS = { id: 'c', app: 'shop', type: 'web', number: 1, version: 1 };
+const PROCESS = { id: 'c', app: 'shop', type: 'web', number: 1, version: 1, generation: 'r-0' };
 
 interface Circumstances {
   /** The state in which the task's node lists the process. */
@@ -52,6 +52,22 @@ async function start(test: TestContext, state: string, circumstances: Circumstan
 describe('The start of a release', () => {
   it('waits for a process that listens, although Swarm has not learned of that during an election', async (test) => {
     await start(test, 'starting', { onNode: 'up' });
+  });
+
+  it('fails if its only process passes its check, and exits a moment later', async (test) => {
+    const cluster = new FakeCluster(test);
+    await cluster.start();
+    cluster.swarm.onTask = (task) => setTimeout(() => (task.Status = { State: 'failed' }), 450);
+    const releases = { old: withRelease(old, 'before', '', data), app: withRelease(old, 'r', '', data) };
+    const wanted = { ...releases, data, startSeconds: 0, checkLock: () => Promise.resolve() };
+    await assert.rejects(
+      cluster.run((agent) => rollOut(agent, UNREAD_STREAM, wanted)),
+      { code: 'unhealthy' },
+    );
+  });
+
+  it('waits for Swarm, although the node reports a healthy process', async (test) => {
+    await assert.rejects(start(test, 'starting', { onNode: 'up' }, Infinity), /Only 0 of 1 processes started/);
   });
 
   it('replaces a task that a node with a full disk has accepted and then forgotten', async (test) => {

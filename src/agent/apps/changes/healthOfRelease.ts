@@ -6,7 +6,7 @@ import { defaultHost } from '../../router/routes';
 import type { Agent } from '../agent';
 import { serviceTargets } from '../containers/services';
 
-/** The first agent that answers the question of a health check. */
+/** The first agent that answers the question of a health check, and writes a check that lingers. */
 const HOLDS_VERSION = 11;
 
 const webGeneration = (app: AppRecord): string | undefined =>
@@ -23,12 +23,14 @@ export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord, m
   const own = exactDomainsOf(state, app.name).sort();
   const { isPrivate, primaryDomain, healthCheck } = settingsOf(app);
   const isReplacing = webGeneration(old) !== undefined && webGeneration(app) !== undefined;
-  const asks = mayAsk && isReplacing && healthCheck !== 'off' && findOlderAgents(agent, HOLDS_VERSION).length === 0;
+  const areAgentsNew = findOlderAgents(agent, HOLDS_VERSION).length === 0;
+  const asks = mayAsk && isReplacing && healthCheck !== 'off' && areAgentsNew;
   return {
     ...app,
     checkHost: isPrivate ? internalHost(app.name) : (primaryDomain ?? own[0] ?? defaultHost(state, app.name)),
     checkConnects: true,
     checkWaits: true,
+    checkLingers: areAgentsNew || undefined,
     checkAsks: asks || undefined,
   };
 }

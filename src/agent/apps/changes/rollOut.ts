@@ -1,7 +1,7 @@
 import { ifSaved } from '../../../core/model/apps/appFile';
 import { CAUSE_LINES, LastLines } from '../../../core/deploy/diagnosis/lastLines';
 import type { Agent } from '../agent';
-import { readProgress } from '../../cluster/peers';
+import { readProgress, readReported } from '../../cluster/peers';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import { isMissing, patiently } from '../../docker/api';
@@ -9,7 +9,7 @@ import { AgentError, hasCode } from '../../errors';
 import { explainUnreachable } from '../../health/listeners';
 import type { Stream } from '../../stream';
 import { stepEvent, type LogLine } from '../../../protocol';
-import { Durations, MINUTE, now, SECOND, sleep } from '../../system/timing';
+import { Durations, every, MINUTE, now, SECOND } from '../../system/timing';
 import { isMissingFolder } from '../containers/folderMount';
 import { findOnlyChange } from '../releases/onlyChange';
 import { hideInError, printerOf } from '../values/hideOutput';
@@ -29,6 +29,9 @@ const LAST_LINES = 100;
 const MAX_REPLACED = 10;
 /** If listing the tasks takes longer than this, Swarm was waiting for a leader. */
 const ELECTION_MS = 5 * SECOND;
+/** Many apps listen first, and then exit because they can't connect to something. The routers wait as long before they use a release. */
+const TRIAL_MS = SECOND / 2;
+const POLL_MS = { usual: 250, least: 50 };
 
 export const tasksOf = (app: AppRecord): Promise<Task[]> => {
   const service = serviceTargets(app).map(({ name }) => name);
@@ -86,6 +89,14 @@ function isStarting(agent: Agent, task: Task): boolean {
   const own = agent.peers.lastReport(address)?.containers.find(({ id }) => id === task.containerId);
   return task.isWanted && task.state === 'starting' && agent.peers.answers(address) && own?.state === 'starting';
 }
+
+/** The nodes report a healthy process before Swarm lists it as running. */
+const countHealthy = ({ peers }: Agent, targets: readonly ServiceTarget[]): number =>
+  readReported(peers).containers.filter(
+    ({ app, type, generation, state }) =>
+      state === 'up' &&
+      targets.some((each) => each.app === app && each.type === type && each.generation === generation),
+  ).length;
 
 /** The services of an app may be missing. */
 const earlierTasks = (old: AppRecord): Promise<Task[]> =>
@@ -174,6 +185,11 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   let shown = -1;
   let changedAt = now();
   let busyAt = now();
+  const isWebNew = targets.some(
+    ({ type, generation }) =>
+      type === 'web' && before.every((was) => was.type !== type || was.generation !== generation),
+  );
+  let triedAt = isWebNew ? Infinity : 0;
   while (targets.length > 0) {
     const askedAt = now();
     const tasks = await patiently(() => tasksOf(areWorkersHeld ? { ...app, scale: unheld } : app), signal).catch(
@@ -217,6 +233,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       );
     if (review !== undefined) starting = new Durations();
     const hasWebPassed = fresh.some(({ type, state }) => type === 'web' && state === 'running');
+    if (hasWebPassed) triedAt = Math.min(triedAt, now() + TRIAL_MS);
     if (areWorkersHeld && (homePage?.hasEnded === true || hasWebPassed)) {
       areWorkersHeld = false;
       await apply(held);
@@ -257,7 +274,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       stream.send(stepEvent('start', 'Starting processes', `${ready} of ${total}`));
       [shown, changedAt] = [ready, now()];
     }
-    if (isDone && !secondTries.isWatching) break;
+    if (isDone && askedAt >= triedAt && !secondTries.isWatching) break;
     if (now() - changedAt > startSeconds * SECOND + 5 * MINUTE)
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
@@ -268,7 +285,10 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       await apply();
       busyAt = now();
     }
-    await sleep(250, signal);
+    for await (const waited of every(POLL_MS.least, signal)) {
+      const hasNews = isDone ? !secondTries.isWatching && now() >= triedAt : countHealthy(agent, targets) > ready;
+      if (waited >= POLL_MS.usual || (waited > 0 && hasNews)) break;
+    }
   }
   return app;
 }

@@ -19,7 +19,15 @@ export interface ServiceTarget {
   readonly generation: string;
   readonly choices: Pick<
     AppRecord,
-    'settings' | 'checkHost' | 'checkConnects' | 'checkWaits' | 'checkAsks' | 'database' | 'furtherDatabases' | 'redis'
+    | 'settings'
+    | 'checkHost'
+    | 'checkConnects'
+    | 'checkWaits'
+    | 'checkLingers'
+    | 'checkAsks'
+    | 'database'
+    | 'furtherDatabases'
+    | 'redis'
   >;
   readonly folder?: MountedFolder | undefined;
   /** Longer than usual in a crash loop. */
@@ -73,8 +81,8 @@ export function startSecondsOf(config: ReleaseData['config'], check: Check | und
   return Number(config['START_SECONDS'] ?? Math.min(Math.max(usual, allowed), most));
 }
 
-const probeOf = ({ checkConnects, checkWaits }: ServiceTarget['choices']): Probe =>
-  checkConnects !== true ? 'none' : checkWaits === true ? 'waits' : 'connects';
+const probeOf = ({ checkConnects, checkWaits, checkLingers }: ServiceTarget['choices']): Probe =>
+  checkConnects !== true ? 'none' : checkWaits !== true ? 'connects' : checkLingers === true ? 'lingers' : 'waits';
 
 const webSettings = (
   port: number,

@@ -93,6 +93,7 @@ export function serviceTargets({
   checkHost,
   checkConnects,
   checkWaits,
+  checkLingers,
   checkAsks,
   database,
   furtherDatabases,
@@ -111,7 +112,17 @@ export function serviceTargets({
       version: release.version,
       ...(folder && { folder: mountedFolder({ folder, pause }) }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost, checkConnects, checkWaits, checkAsks, database, furtherDatabases, redis },
+      choices: {
+        settings,
+        checkHost,
+        checkConnects,
+        checkWaits,
+        checkLingers,
+        checkAsks,
+        database,
+        furtherDatabases,
+        redis,
+      },
     }));
 }
 

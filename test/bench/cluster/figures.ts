@@ -31,7 +31,7 @@ process.on('SIGTERM', () => server.close(() => process.exit()));
 export const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
   await work();
   return (performance.now() - start) / 1000;
@@ -49,7 +49,7 @@ export async function measureMemory({ nodes }: Pick<Contender, 'nodes'>): Promis
 
 const folder = mkdtempSync(path.join(stage.folder, 'app-'));
 
-async function deployVersion(cluster: Contender, version: number): Promise<Cost> {
+export async function deployVersion(cluster: Pick<Contender, 'nodes' | 'deploy'>, version: number): Promise<Cost> {
   const stop = startMeasuring();
   writeFileSync(path.join(folder, 'Dockerfile'), DOCKERFILE);
   writeFileSync(path.join(folder, 'server.js'), serverOf(version));

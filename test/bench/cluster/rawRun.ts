@@ -1,14 +1,14 @@
 /** Runs in the rig, and prints the rows of the bench as JSON. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createRepository, SSH } from '../../cluster/git/userGit';
+import { createRepository } from '../../cluster/git/userGit';
 import { image, nodesOf } from '../../cluster/rig/nodes';
 import { context, sharedCluster } from '../../cluster/rig/window';
 import { aliasAt, filesOfShop, MB, pipeThrough } from '../../cluster/terminal/shell';
 import { inNode } from './contender';
 import { median, SUM_ANONYMOUS } from './figures';
+import { openPlainLogin } from './plainLogin';
 
 const ROUNDS = 5;
 const PAUSE_MS = 5_000;
@@ -22,20 +22,12 @@ await operator.git.setRight(id, key.fingerprint, true, context.signal);
 await commitFiles(filesOfShop('page', false));
 assert.match(await git('push', 'deis', 'main'), /Released/);
 const [node = assert.fail()] = await nodesOf(id);
-const publicKey = readFileSync(`${process.env['HOME'] ?? ''}/.ssh/id_ed25519.pub`, 'utf8');
-await cluster.onNode(node.name, 'sh', '-c', 'printf "\\n%s" "$0" >> ~/.ssh/authorized_keys', publicKey);
+const login = await openPlainLogin(cluster, node);
 operator.dispose();
 
 const tag = await inNode(node, 'docker', 'ps', '--latest', '--filter=label=deis.app=pipe', '--format={{.Image}}');
 const ours = [...aliasAt(node.address).command, 'run', '-a', 'pipe', '--raw', 'cat'];
-const plain = [
-  'ssh',
-  '-oStrictHostKeyChecking=accept-new',
-  '-oLogLevel=ERROR',
-  ...SSH.slice(1),
-  `core@${node.address}`,
-];
-plain.push(`sudo docker run --rm --interactive --log-driver=none --entrypoint=cat ${tag}`);
+const plain = [...login, `sudo docker run --rm --interactive --log-driver=none --entrypoint=cat ${tag}`];
 const input = randomBytes(200 * MB);
 
 /** Gives the megabytes a second, with the login and the container's start. */

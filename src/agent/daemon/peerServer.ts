@@ -64,7 +64,10 @@ async function readReport(agent: Agent): Promise<Report> {
 
 /** All readers get their reports at the same moment, so they share one. */
 const SHARED_MS = 20;
-const lastReports = new WeakMap<Agent, { readonly count: number; readonly at: number; readonly line: Promise<string> }>();
+const lastReports = new WeakMap<
+  Agent,
+  { readonly count: number; readonly at: number; readonly line: Promise<string> }
+>();
 
 function shareReport(agent: Agent) {
   const { count } = agent.news;

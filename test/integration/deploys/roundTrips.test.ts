@@ -39,7 +39,7 @@ async function deployed(t: TestContext, { writesAppFile = true } = {}) {
 }
 
 const ROW = new Target(CLUSTER, undefined, undefined, { name: 'shop' });
-const DEPLOY = 'apps+config+readPlan+status checkChange stream status stream apps+status visitApp checkApp';
+const DEPLOY = 'apps+config+readPlan+status checkChange stream status stream apps+status+visitApp checkApp';
 
 describe('The requests to the cluster', () => {
   for (const writesAppFile of [true, false])

@@ -208,6 +208,9 @@ describe('Write deis.jsonc', () => {
   it('leaves out an app whose name no key can give, and says how that one is deployed', async (t) => {
     const { cluster, computer, writeFile } = await deployed(t, SITE);
     await computer.deployAsProgram('shop-database', 'api', {});
+    // Earlier releases could plan such a name, and the apps of their plans are one site.
+    const { site } = cluster.record('shop');
+    await cluster.onAgent(() => updateApp('shop-database', (app) => ({ ...app, site })));
     const kept = (await computer.core.plans.recall('one', 'shop', CONTEXT)) ?? assert.fail();
     const apps = { ...kept.apps, 'shop-database': kept.apps['shop-api'] ?? assert.fail() };
     await computer.core.plans.keep('one', { ...kept, apps }, CONTEXT);

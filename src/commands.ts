@@ -165,7 +165,7 @@ export async function runCommand(services: Services, id: string, ...args: unknow
     return await run(services, call);
   } catch (error) {
     if (call?.by !== 'user') {
-      services.log.error('A command called by a program failed', error);
+      services.log.error('A command called by a script failed', error);
       // VS Code shows this error in a notification if a key binding or a task has passed the arguments.
       if (error instanceof Error && error.message !== breakLinks(error.message))
         error.message = breakLinks(error.message);

@@ -122,7 +122,7 @@ export class Arguments {
   /** Required for commands that cost money or delete something. */
   confirmed(action: string): void {
     if (this.values['confirmed'] !== true) {
-      throw invalidInput(`${action} needs "confirmed": true, because calls from programs show no confirmation dialog.`);
+      throw invalidInput(`${action} needs "confirmed": true, because calls from scripts show no confirmation dialog.`);
     }
   }
 

@@ -173,7 +173,7 @@ describe('Apps in the window', () => {
         'v2: ann deployed 4e3d2f1',
         'Domains: 1',
         'www.example.com: ',
-        'Configuration: 1 value',
+        'Configuration: 1 variable',
         'TOKEN: ••••••',
       ],
     );

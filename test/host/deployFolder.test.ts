@@ -305,7 +305,10 @@ describe('From the Explorer', () => {
     write('.env', 'SAME=secret-1\n');
     assert.match((await click(setConfig, '.env')).join(), /blog on one already has all the values in \.env/);
     write('.env', 'A=1\nsecret-6\n');
-    await assert.rejects(click(setConfig, '.env'), /^ClusterError: No values from \.env were set\. Line 2 has no "="/);
+    await assert.rejects(
+      click(setConfig, '.env'),
+      /^ClusterError: No variables from \.env were set\. Line 2 has no "="/,
+    );
     assert.equal(done.length, 2);
   });
 

@@ -109,7 +109,7 @@ describe('HTTPS in the window', () => {
     assert.equal(enabled.length, 1);
   });
 
-  it("an app's row says that it has no HTTPS, and offers Update Values once it has", () => {
+  it("an app's row says that it has no HTTPS, and offers Update Variables once it has", () => {
     const { certificates = [] } = detailsOf({ state: 'failed', problem: 'No' }, { state: 'issued', expiresAt: 1 });
     const app = { id: 'shop', owner: '', structure: { web: 1 }, certificates };
 

@@ -39,8 +39,8 @@ describe('The button after a failed deploy', () => {
 
   it('sets all missing values and deploys again, or does nothing if one is cancelled', async () => {
     const fix = { kind: 'setValues', values: { A: '', B: '' } } as const;
-    await fail(fix, 'Set Values and Deploy Again…', '1', undefined);
-    await fail(fix, 'Set Values and Deploy Again…', '1', '2');
+    await fail(fix, 'Set Variables and Deploy Again…', '1', undefined);
+    await fail(fix, 'Set Variables and Deploy Again…', '1', '2');
     assert.deepEqual(done, [{ A: '1', B: '2' }, 'deployed']);
     assert.equal(boxes?.shown[0]?.text, 'The deploy failed. Do this.');
   });

@@ -66,7 +66,7 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
     if (RESERVED.test(variable))
       throw new AgentError(
         'invalidInput',
-        `${name} can't be passed to an ARG, because Docker itself reads it. Rename it, or remove it from the build values in App Settings.`,
+        `${name} can't be passed to an ARG, because Docker itself reads it. Rename it, or remove it from the build-time variables in App Settings.`,
       );
     env[variable] = values[name] ?? '';
     return by === 'secret' ? `--secret=id=${id},env=${variable}` : `--build-arg=${name}`;
@@ -132,12 +132,12 @@ function describe(
   // The build may read the files itself, and servers read names such as PUBLIC_URL when they run.
   const lost = undeclared.filter((name) => Object.hasOwn(config, name) && !name.startsWith('PUBLIC_'));
   const perhapsLost = undeclared.filter((name) => !lost.includes(name));
-  const declare = `To pass public values, add the line "ARG ${ALL_PUBLIC}" before the step that builds the page.`;
+  const declare = `To pass public variables, add the line "ARG ${ALL_PUBLIC}" before the step that builds the front end.`;
   return {
     notes: [
-      ...about(configured, 'Build values from the configuration:'),
-      ...about(read, 'Build values from .env files:'),
-      ...about(unlisted, 'The build does not get', 'To change that, edit the build values in App Settings.'),
+      ...about(configured, 'Build-time variables from the configuration:'),
+      ...about(read, 'Build-time variables from .env files:'),
+      ...about(unlisted, 'The build does not get', 'To change that, edit the build-time variables in App Settings.'),
       ...about(unknown, "The app's configuration has no value for the secret"),
       ...about(perhapsLost, 'The Dockerfile has no ARG for', declare),
     ],
@@ -146,7 +146,7 @@ function describe(
       ...about(
         lacking,
         'The build has no value for',
-        `Run Set App Configuration. A value in an .env file is used only if it is public, refers only to public values that exist, and has at most ${LIMITS.configValue} characters.`,
+        `Run Set App Configuration. A variable in an .env file is used only if it is public, refers only to public variables that exist, and has at most ${LIMITS.configValue} characters.`,
       ),
     ],
   };

@@ -34,7 +34,7 @@ function completePublicFiles(sent: PublicFiles, kept: KeptFiles = {}): { files: 
     files[file] = Object.fromEntries(entries);
     if (sent[file] === null)
       notes.push(
-        `This deploy has no ${file}, so its last public values count. To drop them, deploy with an empty ${file}.`,
+        `This deploy has no ${file}, so its last public variables count. To drop them, deploy with an empty ${file}.`,
       );
   }
   return { files, notes };
@@ -69,7 +69,7 @@ function findHiddenValues(sent: PublicFiles, files: KeptFiles): [file: string, n
 const warnOfHiddenValues = (sent: PublicFiles, files: KeptFiles): string[] =>
   findHiddenValues(sent, files).map(
     ([file, hidden]) =>
-      `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those values, deploy with an empty ${file}.`,
+      `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those variables, deploy with an empty ${file}.`,
   );
 
 /**
@@ -95,7 +95,7 @@ export function refuseHiddenEdits(
     if (names.length > 0)
       throw new AgentError(
         'invalidInput',
-        `Nothing was built, because the ${file} of an earlier deploy would override ${joinNames(names)} of this folder. To drop the values of that file, deploy with an empty ${file}. To choose a value for every deploy, use Set App Configuration.`,
+        `Nothing was built, because the ${file} of an earlier deploy would override ${joinNames(names)} of this folder. To drop the variables of that file, deploy with an empty ${file}. To choose a value for every deploy, use Set App Configuration.`,
       );
   }
 }
@@ -122,7 +122,7 @@ export function settlePublicFiles(
   return {
     publicFiles: files,
     publicSenders: Object.fromEntries(Object.keys(files).map((file) => [file, sendersOf(file)])),
-    notes: [...deleted.map((file) => `${file} was deleted, so its public values no longer count.`), ...notes],
+    notes: [...deleted.map((file) => `${file} was deleted, so its public variables no longer count.`), ...notes],
     // A push shows its notes, and usually lacks the files that git ignores.
     warnings: sender === PUSH ? [] : warnOfHiddenValues(emptied, files),
   };
@@ -146,10 +146,10 @@ export function comparePublicValues(
   );
   const warnings = [];
   if (differing.length > 0)
-    warnings.push(`The public values differ from the last build's: ${joinNames(differing, 50)}.`);
+    warnings.push(`The public variables differ from the last build's: ${joinNames(differing, 50)}.`);
   if (local.length > 0)
     warnings.push(
-      `The pages get localhost in ${joinNames(local)}, which is each visitor's own computer. Set another address with Set App Configuration, then deploy again.`,
+      `The front end gets localhost in ${joinNames(local)}, which is each visitor's own computer. Set another address with Set App Configuration, then deploy again.`,
     );
   return { hashes, warnings };
 }

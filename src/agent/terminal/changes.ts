@@ -88,7 +88,7 @@ export async function setValues(operation: Operation, request: RequestOf<'config
   stream.send({ event: 'step', step: 'upload', text: 'Reading NAME=value lines from standard input' });
   const text = await readInput(stream, {
     bytes: TERMINAL_LIMITS.inputBytes,
-    tooLarge: `The input is larger than ${TERMINAL_LIMITS.inputBytes} bytes. Send only the app's values.`,
+    tooLarge: `The input is larger than ${TERMINAL_LIMITS.inputBytes} bytes. Send only the app's variables.`,
     usage: 'deis config:set -a APP < values.env',
   });
   // A line of a value that has lost its quotes is taken for a name, so a wrong name is not shown.

@@ -17,7 +17,7 @@ export function requireDatabase({ app, state }: Operation, command: string, name
   const further = [...urls.keys()].filter((each) => each !== '');
   const advice =
     further[0] &&
-    `The further databases of ${app.name} are: ${joinNames(further, Infinity)}. To choose one, write: deis ${command} -a ${app.name} ${further[0]}`;
+    `The additional databases of ${app.name} are: ${joinNames(further, Infinity)}. To choose one, write: deis ${command} -a ${app.name} ${further[0]}`;
   if (urls.size === 0) {
     const owners = state.apps.filter((each) => urlsOf(each).size > 0).map((each) => each.name);
     // A restore must not be led to another app's data.

@@ -61,7 +61,7 @@ export function removeAppDomain(
     if (stale.length > 0)
       stream.send({
         event: 'warning',
-        text: `These values still have the removed domain, so logins and forms may fail: ${joinNames(stale, Infinity)}. Change them with "deis config:set".`,
+        text: `These variables still have the removed domain, so logins and forms may fail: ${joinNames(stale, Infinity)}. Change them with "deis config:set".`,
       });
     return { lines: [`Removed ${domain} from ${app.name}.`] };
   });

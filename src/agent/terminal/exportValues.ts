@@ -28,7 +28,7 @@ export const exportValues = (operation: Operation): Promise<TerminalResult> =>
     warn('Nothing in this output is hidden. Keep it out of git and out of logs.');
     const given = Object.keys(withDatabase(app, data).config).filter((name) => !Object.hasOwn(data.config, name));
     if (given.length > 0)
-      warn(`The cluster sets these values itself, so they are left out: ${joinNames(given, Infinity)}.`);
+      warn(`The cluster sets these variables itself, so they are left out: ${joinNames(given, Infinity)}.`);
     const special = namesFor('configSet');
     if (special.length > 0)
       warn(
@@ -36,6 +36,8 @@ export const exportValues = (operation: Operation): Promise<TerminalResult> =>
       );
     const refused = namesFor('none');
     if (refused.length > 0)
-      warn(`config:set would take these values for damaged, and refuse them: ${joinNames(refused, Infinity)}.`);
+      warn(
+        `config:set would take the values of these variables for damaged, and refuse them: ${joinNames(refused, Infinity)}.`,
+      );
     return { lines: [] };
   });

@@ -27,7 +27,7 @@ const OTHER_WAYS: readonly (readonly [names: RegExp, advice?: string])[] = [
   [/^(?:pg:)?backups$/, '"deis info" shows the last backup and its test.'],
   [
     /^(?:config|env)(?::(?:get|show|list|keys))?$/,
-    '"deis info" lists the names of the values, and "deis config:export" prints them with their secrets.',
+    '"deis info" lists the names of the variables, and "deis config:export" prints them with their secrets.',
   ],
   [
     /^(?:status|urls?|(?:ps|domains|certs|cron|jobs|apps)(?::(?:info|list|report))?)$/,

@@ -139,10 +139,10 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'config:set':
       if (operands.length === 0) return {};
       throw refusal(
-        "config:set reads the values from standard input, because ssh would lose their quotes. Write: echo 'NAME=value' | deis config:set -a APP",
+        "config:set reads the variables from standard input, because ssh would lose their quotes. Write: echo 'NAME=value' | deis config:set -a APP",
       );
     case 'config:unset':
-      needed('the name of a value', Infinity);
+      needed('the name of a variable', Infinity);
       if (operands.some((operand) => operand.includes('='))) throw misuse(name, 'config:unset takes only names.');
       return { names: operands };
     case 'domains:add':

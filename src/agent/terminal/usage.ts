@@ -50,12 +50,12 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   apps: { example: '[--json]', summary: 'Lists the apps.', flags: ['--json'] },
   info: {
     example: '-a APP [--json]',
-    summary: 'Shows the addresses, certificates, processes, release, warnings, jobs, backups and names of values.',
+    summary: 'Shows the addresses, certificates, processes, release, warnings, jobs, backups and names of variables.',
     flags: ['--app', '--json'],
   },
   logs: {
     example: '-a APP [-n 200] [--since 1h] [--follow]',
-    summary: 'Prints the log, with the values hidden.',
+    summary: 'Prints the log, with the values of variables hidden.',
     flags: ['--app', '--lines', '--since', '--follow'],
     note: 'The log also has failed requests, failed deploys and the output of release commands.',
   },
@@ -78,14 +78,14 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   },
   'config:set': {
     example: '-a APP < values.env',
-    summary: 'Sets the values on standard input, in the form of an .env file.',
+    summary: 'Sets the environment variables on standard input, in the form of an .env file.',
     flags: OF_VARIABLES,
-    note: 'Other values stay as they are. If a value changes, a new release starts.',
+    note: 'Other variables stay as they are. If a value changes, a new release starts.',
   },
-  'config:unset': { example: '-a APP NAME', summary: 'Removes the named values.', flags: OF_VARIABLES },
+  'config:unset': { example: '-a APP NAME', summary: 'Removes the named variables.', flags: OF_VARIABLES },
   'config:export': {
     example: '-a APP > values.env',
-    summary: 'Prints the values with their secrets, in the form that config:set reads.',
+    summary: 'Prints the variables with their secrets, in the form that config:set reads.',
     flags: ['--app'],
     note: 'References stay references. What the cluster sets itself, such as DATABASE_URL, is left out.',
   },
@@ -144,13 +144,13 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     example: '-a APP [NAME] [< script.sql]',
     summary: "Opens psql on the app's database, or runs the SQL on standard input.",
     flags: ['--app'],
-    note: 'NAME chooses a further database of the app. A script stops at its first error, and exits with code 3. psql runs in an empty container, so \\copy takes only stdin and stdout.',
+    note: 'NAME chooses an additional database of the app. A script stops at its first error, and exits with code 3. psql runs in an empty container, so \\copy takes only stdin and stdout.',
   },
   'pg:dump': {
     example: '-a APP [NAME] > app.dump',
     summary: "Writes the app's database to stdout, in pg_dump's custom format.",
     flags: ['--app'],
-    note: 'NAME chooses a further database of the app. Nothing in the dump is hidden. pg_restore reads it, and so do "deis pg:restore" and Restore Database in VS Code.',
+    note: 'NAME chooses an additional database of the app. Nothing in the dump is hidden. pg_restore reads it, and so do "deis pg:restore" and Restore Database in VS Code.',
   },
   'pg:restore': {
     example: '-a APP [NAME] --force < app.dump',
@@ -178,7 +178,7 @@ export const listCommands = (): string[] => [
   ...asTable(Object.entries(USAGES).map(([name, { example, summary }]) => [`deis ${name} ${example}`, summary])),
   '',
   '"deis" stands for this ssh command. -a can be left out if the cluster has only one app.',
-  'All commands but help need a key that may operate apps. Several of them hide nothing, so such a key can reach every value and all data of its apps.',
+  'All commands but help need a key that may operate apps. Several of them hide nothing, so such a key can reach every variable and all data of its apps.',
 ];
 
 export function explainCommand(name: keyof typeof USAGES): string[] {

@@ -151,7 +151,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...section('Certificates', domains.certificates),
       ...section('Scheduled jobs', jobs.lines),
       ...section('Last backups', backups.lines),
-      `Names of values: ${joinNames(info.valueNames, Infinity) || 'none'}`,
+      `Names of variables: ${joinNames(info.valueNames, Infinity) || 'none'}`,
       ...(file === undefined
         ? []
         : [`Differs from ${APP_FILE} in: ${joinNames(info.differsFromFile, Infinity) || 'nothing'}`]),

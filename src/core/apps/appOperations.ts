@@ -211,7 +211,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     },
 
     async setConfig(id, app, values, context, options) {
-      if (Object.keys(values).length === 0) refuse('There are no values to set.');
+      if (Object.keys(values).length === 0) refuse('There are no variables to set.');
       const work = appsOn(id).setConfig(app, values, options);
       return await change(id, app, `Configure ${app}`, context, work);
     },

@@ -128,7 +128,7 @@ export class AppWatch extends ClusterPoller {
       if (plain.get(app.id)?.mark !== mark)
         await run.platform.apps.readConfig(run, app.id).then(
           (values) => plain.set(app.id, { names: Object.keys(findPlainValues(values, hosts)), mark }),
-          (error: unknown) => this.deps.log.debug(`Can't read the values of ${app.id}: ${String(error)}`),
+          (error: unknown) => this.deps.log.debug(`Can't read the variables of ${app.id}: ${String(error)}`),
         );
       const { names = [] } = plain.get(app.id) ?? {};
       return names.length === 0 ? app : { ...app, plainValues: names };

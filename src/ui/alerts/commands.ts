@@ -18,7 +18,7 @@ const FORMAT_HINTS: Readonly<Record<AlertFormat, string>> = {
   slack: 'also for services that accept its webhooks',
   discord: 'the webhook of a channel',
   ntfy: 'a topic on your own server',
-  json: 'for your own program',
+  json: 'for your own script',
 };
 
 const CLUSTERS: TargetOptions = {

@@ -108,7 +108,7 @@ export const appSettings = appCommand(
     await change(call, found, changes);
     if (name === 'buildValues' || name === 'commands')
       void offerDeploy(
-        `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
+        `The ${name === 'commands' ? name : 'build-time variables'} of ${app} take effect with a new deploy.`,
         appTarget(cluster, { name: app }),
       );
     else tell(call, `Changed the settings of ${app}.`);

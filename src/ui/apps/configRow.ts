@@ -12,7 +12,7 @@ export function configRow(cluster: ClusterSnapshot, app: string, details: AppDet
   const names = details?.configNames ?? [];
   const provided = [...providedVariables(cluster, app)].filter(([name]) => !names.includes(name));
   const total = names.length + provided.length;
-  const summary = total === 0 ? 'empty' : count(total, 'value');
+  const summary = total === 0 ? 'empty' : count(total, 'variable');
   const children = (): Row[] => [
     ...provided.map(([name, meaning]) => providedRow(cluster, app, name, meaning)),
     ...names.map((name) => configNameRow(cluster, app, name, details?.emptyNames?.includes(name) === true)),
@@ -38,7 +38,7 @@ function configNameRow(cluster: ClusterSnapshot, app: string, name: string, isEm
     icon: new vscode.ThemeIcon('symbol-variable'),
     context: 'appConfigName',
     target,
-    tooltip: 'Click to change or remove the value.',
+    tooltip: 'Click to change or remove the variable.',
     ...(!isEmpty && { screenReaderText: 'Value hidden' }),
     command: { command: 'deis.app.setConfig', title: 'Set App Configuration', arguments: [target] },
   });

@@ -113,6 +113,6 @@ async function readText(file: string): Promise<string> {
 
 function parse(rules: AppRules, name: string, text: string): Readonly<Record<string, string>> {
   const parsed = parseConfigLines(rules, text);
-  if ('problem' in parsed) throw invalidInput(`No values from ${name} were set. ${parsed.problem}`);
+  if ('problem' in parsed) throw invalidInput(`No variables from ${name} were set. ${parsed.problem}`);
   return parsed.values;
 }

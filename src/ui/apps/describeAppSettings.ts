@@ -54,9 +54,9 @@ export function describeAppSettings(settings: AppSettings, publicPaths: readonly
     },
     {
       name: 'buildValues',
-      label: 'Build values',
+      label: 'Build-time variables',
       description: buildValues.length === 0 ? 'public names only' : buildValues.join(', '),
-      detail: 'The configuration values that a build may read, besides public ones such as VITE_*.',
+      detail: 'The environment variables that a build may read, besides public ones such as VITE_*.',
     },
     {
       name: 'stickySessions',

@@ -29,7 +29,7 @@ export const setConfig: Command = async (services, call) => {
 
 export function readValues(args: Arguments): Values {
   const value = v.custom<string | null>((each) => v.is(v.nullish(v.string()), each));
-  const expected = 'an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a value';
+  const expected = 'an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a variable';
   return args
     .allow('cluster', 'app', 'values', SKIP_ARGUMENT)
     .readSecret('values', v.message(objectOf(value), expected));
@@ -67,7 +67,7 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
 async function chooseName(names: readonly string[], app: string): Promise<{ label: string } | string | undefined> {
   if (names.length === 0) return '';
   const items = [
-    { label: '$(add) New Values…', typed: 'new variable', mask: (text: string) => text.replace(/([=:]).*/s, '$1…') },
+    { label: '$(add) New Variables…', typed: 'new variable', mask: (text: string) => text.replace(/([=:]).*/s, '$1…') },
     ...names.map((label) => ({ label, description: 'change or remove' })),
   ];
   return await chooseOrAdd<{ label: string }>(items, { title: `Configuration of ${app}` });

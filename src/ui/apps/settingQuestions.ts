@@ -79,13 +79,13 @@ const SETTING_QUESTIONS: {
   async buildValues({ app, settings: { buildValues }, configNames }) {
     const names = [...new Set([...configNames, ...buildValues])].sort();
     if (names.length === 0) {
-      void showInfo(`${app} has no values to choose from. Run Set App Configuration first.`);
+      void showInfo(`${app} has no variables to choose from. Run Set App Configuration first.`);
       return undefined;
     }
     const chosen = await vscode.window.showQuickPick(
       names.map((label) => ({ label, picked: buildValues.includes(label) })),
       {
-        title: `Build Values for ${app}`,
+        title: `Build-Time Variables for ${app}`,
         placeHolder: 'An ARG stays in the image. A mounted secret does not.',
         canPickMany: true,
         ignoreFocusOut: true,

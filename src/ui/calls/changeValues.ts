@@ -21,7 +21,7 @@ export async function changeValues(
 ): Promise<{ warning: string } | undefined> {
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
-  const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
+  const names = keys.length > MAX_NAMED ? count(keys.length, 'variable') : list(keys);
   let problem: string | undefined;
   const erased = await offeringToSkip(call, found.app, (options) =>
     withConsent(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {

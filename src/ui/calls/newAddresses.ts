@@ -12,7 +12,7 @@ import type { Call } from '../target';
 import { changeValues } from './changeValues';
 import type { Services } from './services';
 
-const UPDATE = 'Update Values';
+const UPDATE = 'Update Variables';
 
 interface Scope {
   readonly app: string;
@@ -26,7 +26,7 @@ const eventOf = ({ domain, kind = 'added' }: Partial<Scope> = {}): DomainEvent |
   domain === undefined ? undefined : { kind, domain };
 
 const find = ({ plans }: Operator, { id }: ClusterSnapshot, scope: Scope) =>
-  withProgress(`Reading the values of ${scope.app}`, (context) =>
+  withProgress(`Reading the variables of ${scope.app}`, (context) =>
     plans.findNewAddresses(id, scope.app, eventOf(scope), context),
   );
 
@@ -42,14 +42,14 @@ async function describeOutdated(core: Operator, cluster: ClusterSnapshot, scopes
   switch (event?.kind) {
     case undefined: {
       const when = isOnComputer(cluster) ? 'if you use the HTTPS address' : 'once the certificates are issued';
-      return `These values still begin with http://: ${names}. Update them ${when}, or logins and forms may fail.`;
+      return `These variables still begin with http://: ${names}. Update them ${when}, or logins and forms may fail.`;
     }
     case 'added':
-      return `These values lack ${event.domain}, so the app may refuse that name or link to its old address: ${names}. Update them once the domain points to the cluster.`;
+      return `These variables lack ${event.domain}, so the app may refuse that name or link to its old address: ${names}. Update them once the domain points to the cluster.`;
     case 'primary':
-      return `These values lack the primary domain ${event.domain}: ${names}. Update them, or logins and forms may fail.`;
+      return `These variables lack the primary domain ${event.domain}: ${names}. Update them, or logins and forms may fail.`;
     case 'removed':
-      return `These values still have the removed domain ${event.domain}: ${names}. Update them, or logins and forms may fail.`;
+      return `These variables still have the removed domain ${event.domain}: ${names}. Update them, or logins and forms may fail.`;
   }
 }
 
@@ -81,7 +81,7 @@ export async function followDomain(
   offerNewAddresses(services, call, cluster, scope);
   if (call.by === 'user' || !hasAbility(cluster, 'appSettings')) return undefined;
   return await describeOutdated(await services.operator.get(), cluster, [scope]).catch((error: unknown) => {
-    services.log.error(`The values of ${scope.app} could not be read`, error);
+    services.log.error(`The variables of ${scope.app} could not be read`, error);
     return undefined;
   });
 }

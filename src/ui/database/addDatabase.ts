@@ -78,8 +78,8 @@ async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undef
     (each) => each.app.startsWith(`${app}.`) && each.state !== 'attached',
   );
   const text = await showInputBox({
-    title: `Further Databases for ${app} on ${cluster.name}`,
-    prompt: `${app} already has a database. Enter names for further ones. The app gets the URL of cache as CACHE_DATABASE_URL.`,
+    title: `Additional Databases for ${app} on ${cluster.name}`,
+    prompt: `${app} already has a database. Enter names for additional ones. The app gets the URL of cache as CACHE_DATABASE_URL.`,
     placeHolder: 'cache, queue, cable',
     value: unused?.map((each) => furtherNameOf(each.app)).join(', ') ?? '',
     ignoreFocusOut: true,

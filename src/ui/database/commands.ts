@@ -108,7 +108,7 @@ const destroy = databaseCommand(
       });
       const restart =
         database?.state === 'attached'
-          ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the values that refer to this database.`
+          ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the variables that refer to this database.`
           : '';
       const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
       if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return undefined;

@@ -83,7 +83,7 @@ const primaryRow = ({ id }: ClusterSnapshot, { primary, isCurrent }: DatabaseSna
   });
 
 const STATES: Record<AppDatabase['state'], { readonly note?: string; readonly hint: string }> = {
-  attached: { hint: 'To give the app further databases, run Add Database again.' },
+  attached: { hint: 'To give the app additional databases, run Add Database again.' },
   unfinished: { note: 'not in use yet', hint: 'If Add Database has stopped, click to resume it.' },
   kept: {
     note: 'app destroyed',

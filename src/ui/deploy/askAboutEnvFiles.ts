@@ -16,15 +16,15 @@ export async function askAboutEnvFiles(
   const detail = [
     text,
     choices.length > 1 &&
-      'The files disagree. Each button stores the values of its file and of those before it, and its file wins.',
-    'A stored value reaches the processes, and not the build. If the build needs the file, cancel and name it in a COPY.',
+      'The files disagree. Each button stores the variables of its file and of those before it, and its file wins.',
+    'A stored variable reaches the processes, and not the build. If the build needs the file, cancel and name it in a COPY.',
   ]
     .filter(Boolean)
     .join('\n\n');
   const question =
     choices.length === 0
-      ? `Deploy ${app} without the values of its .env files?`
-      : `Store the values that ${app} has in its image?`;
+      ? `Deploy ${app} without the variables of its .env files?`
+      : `Store the variables that ${app} has in its image?`;
   const answer = await showWarning(question, { modal: true, detail }, ...buttons.keys(), WITHOUT);
   if (answer === undefined) throw cancelled();
   return buttons.get(answer) ?? {};

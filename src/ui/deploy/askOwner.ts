@@ -13,7 +13,7 @@ export async function askForSubfolders(folder: string, options: readonly (readon
   const top = path.basename(folder);
   const items = options.map((names) => ({
     label: `$(folder) ${plain(names.map((name) => (name === '.' ? top : name)).join(' with '))}`,
-    description: names.length > 1 ? 'pages and their API' : '',
+    description: names.length > 1 ? 'front end and its API' : '',
     names,
   }));
   const title = `${top} has several apps. Which do you want to deploy?`;

@@ -37,7 +37,7 @@ export const offeringBuildValues =
         : { label, detail: 'A mounted secret does not stay in the image', picked: true },
     );
     const chosen = await vscode.window.showQuickPick(items, {
-      title: `Which values of ${where.app} may the build read?`,
+      title: `Which variables of ${where.app} may the build read?`,
       placeHolder: 'You can change the answer in App Settings',
       canPickMany: true,
       ignoreFocusOut: true,

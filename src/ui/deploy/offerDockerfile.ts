@@ -24,7 +24,7 @@ const FOR_AGENT: vscode.QuickPickItem = {
 };
 const MAX_NAMED = 10;
 const ENV_NOTE =
-  'To give the app the values of an `.env` file, right-click the file and choose **Set App Configuration…**.';
+  'To give the app the variables of an `.env` file, right-click the file and choose **Set App Configuration…**.';
 
 /**
  * For a folder without a Dockerfile: shows one, and writes it if the user agrees. Undefined: there is nothing to deploy yet.

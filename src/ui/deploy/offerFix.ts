@@ -44,7 +44,7 @@ function titleOf(fix: Fix | undefined): string {
     case 'runAsWorker':
       return `Run as Worker and ${AGAIN}`;
     case 'setValues':
-      return `Set ${Object.keys(fix.values).length === 1 ? 'Value' : 'Values'} and ${AGAIN}…`;
+      return `Set ${Object.keys(fix.values).length === 1 ? 'Variable' : 'Variables'} and ${AGAIN}…`;
   }
 }
 

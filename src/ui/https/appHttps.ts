@@ -21,7 +21,7 @@ export function describeHttps(cluster: ClusterSnapshot, app: App): string[] {
   const where = plain.length === app.certificates?.length ? '' : ` at ${joinNames(plain)}`;
   const own = app.certificates?.filter(({ isOwn, expiresAt }) => isOwn === true && expiresAt !== undefined) ?? [];
   return [
-    ...(app.plainValues ? ['values need https://'] : []),
+    ...(app.plainValues ? ['variables need https://'] : []),
     ...(findHolders(app) ? ['no redirect to HTTPS yet'] : []),
     ...(plain.length === 0 ? [] : [`no HTTPS${where}`]),
     ...(app.certificates?.map(({ domain }) => domain).filter((one) => isWildcard(one) && !plain.includes(one)) ?? []),
@@ -42,13 +42,13 @@ export function updateValuesRows(cluster: ClusterSnapshot, { id: app, plainValue
   const target = appTarget(cluster, { name: app });
   const row = new Row({
     id: `${cluster.id}/app/${app}/updateValues`,
-    label: 'Update Values…',
+    label: 'Update Variables…',
     description: joinNames(plainValues),
     icon: PROBLEM_ICON,
     target,
     tooltip:
-      'These values have an address that begins with http://, although it has a certificate now. Logins and forms may fail until they begin with https://. Click to change them.',
-    command: { command: 'deis.app.updateValues', title: 'Update Values', arguments: [target] },
+      'These variables have an address that begins with http://, although it has a certificate now. Logins and forms may fail until they begin with https://. Click to change them.',
+    command: { command: 'deis.app.updateValues', title: 'Update Variables', arguments: [target] },
   });
   return [row];
 }

@@ -17,7 +17,7 @@ export function faultsRow(faults: readonly SimulatedFailure[], clusters: readonl
     description: `${faults.length} active`,
     icon: FAULTS_ICON,
     context: 'faults',
-    tooltip: 'These failures were started on purpose by you, another window or a program. You can end them here.',
+    tooltip: 'These failures were started on purpose by you, another window or a script. You can end them here.',
     isExpanded: true,
     children: () => faults.map((active) => faultRow(active, clusters)),
   });

@@ -53,7 +53,7 @@ export const setValues: Tool = async (call) => {
     refuse(rules.configKeyProblem(name));
     if (value !== null && value.trim() !== '') return [name, value] as const;
     throw invalidInput(
-      `No tool removes or empties a value. Ask the user to remove ${name} with Set App Configuration.`,
+      `No tool removes or empties a variable. Ask the user to remove ${name} with Set App Configuration.`,
     );
   });
   const known = await readIfExists(found, call.signal);
@@ -75,7 +75,7 @@ export const setValues: Tool = async (call) => {
   return {
     confirmation: {
       app: found,
-      verb: 'Set values of',
+      verb: 'Set variables of',
       effect:
         known === undefined
           ? 'The app does not exist yet, so it is created.'

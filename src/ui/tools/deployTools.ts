@@ -89,7 +89,7 @@ function findObstacle(made: Plan, mayAsk: boolean, sql?: SqlOrder): string | und
   if (missing.length === 0 || ('file' in made && mayAsk))
     return made.needsSql === true && sql === undefined ? NEEDS_SQL : undefined;
   const secret = mayAsk ? `write { "ask": true } into ${APP_FILE}` : 'ask the user to run Deploy This Folder';
-  return `It needs ${joinNames(missing)} first. For a secret, ${secret}, and never use the chat. Set any other value with deisSetValues.`;
+  return `It needs ${joinNames(missing)} first. For a secret, ${secret}, and never use the chat. Set any other variable with deisSetValues.`;
 }
 
 export const plan: Tool = (call) =>

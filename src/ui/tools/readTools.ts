@@ -71,7 +71,7 @@ async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal
     `Processes: ${list(processes.map(({ type, number, release, state }) => `${type}.${number} ${release} ${state}`))}`,
     `Domains: ${list(domains)}`,
     `Modes: ${list(nameModes(modes))}`,
-    `Names of its values: ${list(configNames)}`,
+    `Names of its variables: ${list(configNames)}`,
     `Database: ${stateOf(cluster.database?.databases)}. Redis: ${stateOf(cluster.redis)}.`,
     `Can roll back to: ${list(withImage.filter((version) => version !== releases[0]?.version).map((version) => `v${version}`))}`,
     ...releases.slice(0, MAX_RELEASES).map(({ version, summary }) => `v${version}: ${summary}`),

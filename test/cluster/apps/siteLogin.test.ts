@@ -36,7 +36,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
   const first = pages?.browserAddress ?? assert.fail(`The pages have only ${pages?.address}.`);
   const at = (host: string): string => `https://${host}:${new URL(first).port}`;
 
-  /** Does what the window's button Update Values does. Gives the names of the values. */
+  /** Does what the window's button Update Variables does. Gives the names of the values. */
   async function updateValues(event: DomainEvent): Promise<string[]> {
     const found = await operator.plans.findNewAddresses(id, 'shop', event, context);
     for (const [app, values] of found) await apps.setConfig(id, app, values, context);

@@ -73,7 +73,7 @@ export async function dumpsRows(cluster: OpenCluster): Promise<void> {
 
   const { stdout, stderr, code } = await pipeThrough([...deis.command, 'pg:dump'], '', sleep(2 * PAUSE_MS));
   assert.equal(code, 0, `${stderr}`);
-  assert.match(`${stderr}`, /^Warning: .* further databases of shop are: cache\./);
+  assert.match(`${stderr}`, /^Warning: .* additional databases of shop are: cache\./);
   const restore = ['docker', 'exec', '-i', standby.container, `${POSTGRES_PROGRAMS}/pg_restore`, '--file=/dev/null'];
   assert.equal((await pipeThrough(restore, stdout)).code, 0);
   const path = `${stage.folder}/shop.dump`;

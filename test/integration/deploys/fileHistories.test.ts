@@ -130,7 +130,7 @@ class History {
     this.#expect(app, expected);
   }
 
-  /** As Add Domain and Update Values do. */
+  /** As Add Domain and Update Variables do. */
   async #addDomain(app: string): Promise<void> {
     const { apps, plans } = this.computer.core;
     const expected = this.#expectedOf(app);

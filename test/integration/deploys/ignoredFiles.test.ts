@@ -105,7 +105,7 @@ describe('An app whose image has such a file', () => {
     it(`gets the missing values stored with its next release, ${way} deis.jsonc`, async (t) => {
       const { cluster, computer } = await running(t, file);
       const shown = await computer.deploy('', choosing('Store'));
-      assert.match(textOf(shown, 'dialog'), /would lose these values: PAY_KEY, COLOUR\./);
+      assert.match(textOf(shown, 'dialog'), /would lose these variables: PAY_KEY, COLOUR\./);
       assert.match(textOf(shown), /meant for development: DEBUG, MAIL/);
       assert.deepEqual(await computer.readConfig('shop'), { SET: 'new', PAY_KEY: 'test', COLOUR: 'red' });
       assert.equal(cluster.sent.has('.env'), false);
@@ -135,7 +135,7 @@ describe('An app whose image has such a file', () => {
     await computer.deploy('', choosing('Store'));
     await computer.rollBack('shop', old);
     assert.deepEqual(await computer.readConfig('shop'), { SET: 'new' });
-    assert.match(await errorOf(computer.deployAsProgram('shop')), /would lose these values: PAY_KEY, COLOUR\./);
+    assert.match(await errorOf(computer.deployAsProgram('shop')), /would lose these variables: PAY_KEY, COLOUR\./);
   });
 
   it('keeps a list that names this computer beside a real host', async (t) => {

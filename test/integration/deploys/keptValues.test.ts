@@ -98,7 +98,7 @@ describe('A value of the file', () => {
     await release('push', withValues({ PAY_URL: V2 }));
     computer.write(fileWith(withValues({ PAY_URL: V2, MODE: 'new' })));
 
-    assert.match(textOf(await computer.deployFromRow('staging', firstButton), 'dialog'), /PAY_URL.*its own value/);
+    assert.match(textOf(await computer.deployFromRow('staging', firstButton), 'dialog'), /PAY_URL.*its override/);
     assert.deepEqual([await value(), await value('MODE')], [SANDBOX, 'new']);
     assert.equal(textOf(askedIn(await computer.deployFromRow('staging', firstButton)), 'dialog'), '');
 
@@ -163,7 +163,7 @@ describe('A value with the address of an app', () => {
     await release('push', { env: at('/one') });
     await computer.setConfig('staging', { OWN_URL: 'https://sandbox.example/one' });
     const row = new Target(CLUSTER, undefined, undefined, { name: 'staging' });
-    const shown = await computer.run(addDomain, row, answering('cafe.example', 'Update Values'), /Changed|Added/);
+    const shown = await computer.run(addDomain, row, answering('cafe.example', 'Update Variables'), /Changed|Added/);
     assert.match(textOf(shown), /CALLBACK_URL/);
     assert.equal(await value('CALLBACK_URL'), 'http://cafe.example/one');
 
@@ -177,7 +177,7 @@ describe('A value with the address of an app', () => {
     const main = { env: { ALLOWED_HOSTS: '${{site.host}}', ...at('/one') } };
     const { computer, release } = await staging(t, main);
     const row = new Target(CLUSTER, undefined, undefined, { name: 'staging' });
-    await computer.run(addDomain, row, answering('cafe.example', 'Update Values'), /Changed/);
+    await computer.run(addDomain, row, answering('cafe.example', 'Update Variables'), /Changed/);
     const updated = await computer.readConfig('staging');
 
     await release('push', {});

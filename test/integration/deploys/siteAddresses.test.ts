@@ -123,7 +123,7 @@ describe('The values of a site', () => {
   async function withDomain(t: TestContext) {
     const { computer, values } = await open(t, siteWith(API));
     await computer.deploy('', answering('Deploy'));
-    await computer.run(addDomain, rowOf('shop'), answering('www.cafe.example', 'Update Values'), /Changed/);
+    await computer.run(addDomain, rowOf('shop'), answering('www.cafe.example', 'Update Variables'), /Changed/);
     await computer.call(addDomain, { app: 'shop', domain: 'cafe.example' });
     return { computer, origin: async () => (await values())[1] };
   }
@@ -137,14 +137,14 @@ describe('The values of a site', () => {
     await computer.run(
       appSettings,
       rowOf('shop'),
-      answering('Primary', 'cafe.example', 'Update Values'),
+      answering('Primary', 'cafe.example', 'Update Variables'),
       /Changed CL|Changed RE/,
     );
     assert.equal(await origin(), 'http://cafe.example:20000');
     const { RETURN_URL, SMTP_HOST } = await computer.readConfig('shop-api');
     assert.deepEqual([RETURN_URL, SMTP_HOST], ['http://cafe.example:20000/paid', own.SMTP_HOST]);
 
-    await computer.run(removeDomain, rowOf('shop', 'cafe.example'), answering('Remove', 'Update Values'), /Changed/);
+    await computer.run(removeDomain, rowOf('shop', 'cafe.example'), answering('Remove', 'Update Variables'), /Changed/);
     assert.equal(await origin(), 'http://www.cafe.example:20000');
   });
 

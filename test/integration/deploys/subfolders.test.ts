@@ -230,7 +230,7 @@ describe('A program that deploys subfolders', () => {
   it("releases no pages whose API can't be built", async (t) => {
     const { cluster, computer } = await open(t, site(vite(), { 'pom.xml': '' }));
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /without their API/);
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /without its API/);
     assert.deepEqual(cluster.records, []);
   });
 });

@@ -94,7 +94,7 @@ describe('A line from a terminal', () => {
   });
 
   it('gets help without the agent', () => {
-    assert.match(JSON.stringify(parse('')), /deis config:set -a APP < values\.env.*reach every value/);
+    assert.match(JSON.stringify(parse('')), /deis config:set -a APP < values\.env.*reach every variable/);
     assert.deepEqual(parse('rollback --help'), parse('help rollback'));
   });
 });

@@ -104,14 +104,14 @@ describe('The values of an app', () => {
     assert.deepEqual(await computer.readConfig('shop'), { MAIL_KEY: 'leaked' });
   });
 
-  it('follow a new domain after Update Values', async (t) => {
+  it('follow a new domain after Update Variables', async (t) => {
     const computer = await deployed(t, { '.env.example': 'SITE_URL=http://localhost:5173\n' });
     const offer: Command = async (services, call) =>
       offerNewAddresses(services, call, services.operator.find(CLUSTER) ?? assert.fail(), {
         app: 'shop',
         domain: 'www.example.com',
       });
-    await computer.run(offer, undefined, answering('Update Values'), /Changed SITE_URL/);
+    await computer.run(offer, undefined, answering('Update Variables'), /Changed SITE_URL/);
     assert.deepEqual(await computer.readConfig('shop'), { SITE_URL: 'http://www.example.com' });
   });
 

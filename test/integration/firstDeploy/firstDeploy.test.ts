@@ -236,7 +236,7 @@ describe("The plan before an app's first release", () => {
     const plan = (await computer.call(showPlan, { folder: computer.folder })) as Plan;
     assert.deepEqual([plan.app, plan.missing, plan.refusals], ['shop', ['TOKEN'], []]);
     assert.doesNotMatch(JSON.stringify(plan), /secret-|localhost:/);
-    await assert.rejects(program(), /required values are missing: TOKEN\./);
+    await assert.rejects(program(), /required variables are missing: TOKEN\./);
     await assert.rejects(program({ plan: true, port: 80 }), /"plan" can only/);
     assert.deepEqual(cluster.records, []);
 
@@ -281,7 +281,7 @@ describe("The plan before an app's first release", () => {
 
     assert.match(choicesIn(shown), /^Deploy with \.env,Deploy,/);
     assert.match(textOf(shown, 'input'), /SECRET_KEY for shop shop has a database already/);
-    await assert.rejects(program(), /required values are missing: SECRET_KEY/);
+    await assert.rejects(program(), /required variables are missing: SECRET_KEY/);
   });
 
   it('is left out for a program that does not pass "plan"', async (t) => {

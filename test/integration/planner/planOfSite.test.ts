@@ -166,26 +166,26 @@ describe('The plan of subfolders', () => {
     });
 
   const refused: Record<string, [Files, RegExp]> = {
-    'a server in Java': [site(vite(), { 'pom.xml': '' }), /server\/ has no Dockerfile.*Java.*\n.*without their API/],
+    'a server in Java': [site(vite(), { 'pom.xml': '' }), /server\/ has no Dockerfile.*Java.*\n.*without its API/],
     'a server at the top that has no start script': [
       { ...manifest({}, 'express'), ...inside('client', vite()) },
-      /without their API/,
+      /without its API/,
     ],
-    'a server without a list of packages': [site(vite(), { 'routes.js': '' }), /without their API/],
+    'a server without a list of packages': [site(vite(), { 'routes.js': '' }), /without its API/],
     "pages at the top that can't be built": [
       { ...vite(), Procfile: 'web: vite', ...inside('server', express()) },
       /Remove the web line/,
     ],
     'the address of an earlier host': [
       site(vite("const API = 'https://shop.onrender.com/api'")),
-      /pages call shop.onrender.com/,
+      /front end calls shop.onrender.com/,
     ],
     "Prisma's migration without its files": [site(vite(), PRISMA), /no migration files/],
     'pages in Flutter': [site({ 'pubspec.yaml': '' }), /client\/ has no Dockerfile.*Flutter/],
-    'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /pages call localhost/],
+    'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /front end calls localhost/],
     'a fixed address beside a public key': [
       site(vite("fetch('http://localhost:4000/api/notes', import.meta.env.VITE_MAP_KEY)")),
-      /pages call localhost/,
+      /front end calls localhost/,
     ],
     'a fixed origin in an API that has its own address': [
       site(CALLS_BY_VALUE, express(FIXED_ORIGIN)),

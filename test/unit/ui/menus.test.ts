@@ -226,7 +226,7 @@ describe('The palette', () => {
       'productionLine.dismissed',
     ].flatMap((row) => menuOf(row));
 
-    // Update Values is a row of its own. The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.
+    // Update Variables is a row of its own. The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.
     assert.deepEqual(HIDDEN.flatMap(({ title, command }) => (onRows.includes(title) ? [] : command)).sort(), [
       'deis.app.updateValues',
       'deis.dashboard.export',

@@ -183,7 +183,7 @@ export function changeConfig(
   if (bytes > LIMITS.configBytes)
     throw new AgentError(
       'invalidInput',
-      `The configuration would be ${bytes} bytes, but the limit is ${LIMITS.configBytes}. Remove a value.`,
+      `The configuration would be ${bytes} bytes, but the limit is ${LIMITS.configBytes}. Remove a variable.`,
     );
   const part = (verb: string, keys: string[]): string[] =>
     keys.length === 0 ? [] : [`${verb} ${keys.length > 5 ? `${keys.length} values` : keys.join(', ')}`];

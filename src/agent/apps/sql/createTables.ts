@@ -28,7 +28,7 @@ const MAX_OF_SCRIPT = 300;
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
 const describeOtherDatabase = (app: string): string =>
-  `${app} has no database in the cluster, or one of its values names another`;
+  `${app} has no database in the cluster, or one of its variables names another`;
 
 const RUNS_AGAIN =
   "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";

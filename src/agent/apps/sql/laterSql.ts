@@ -87,7 +87,7 @@ export function describeIncluded(texts: readonly SqlText[], recorded: (file: str
 export function describeOpen(tables: Tables, { added: all, unknown }: OpenSqlFiles): string[] {
   const doubtful = [...findDoubts(tables, all)];
   const added = all.filter((file) => !doubtful.some(([each]) => each === file));
-  const how = "Run Deploy App on the app's row in the window";
+  const how = "Run Deploy App on the app's row in VS Code";
   const has = added.length === 1 ? 'is new, and has' : 'are new, and have';
   const it = added.length === 1 ? 'it' : 'them';
   return [

@@ -79,7 +79,7 @@ export function warnOfLostDatabases(app: AppRecord, data: ReleaseData): string[]
   return keys.length === 0
     ? []
     : [
-        `These values refer to a database or Redis that ${app.name} no longer has, so they are not set: ${joinNames(keys)}. Add it again, or remove them.`,
+        `These variables refer to a database or Redis that ${app.name} no longer has, so they are not set: ${joinNames(keys)}. Add it again, or remove them.`,
       ];
 }
 
@@ -132,7 +132,7 @@ export function checkValues(
     if (variables.includes(key) && !isAllowed)
       throw new AgentError(
         'invalidInput',
-        `${key} is the connection URL for a database of ${app.name}, so nothing was changed. Leave that value out, compose it from references such as \${{database.url}}, or run Destroy Database first.`,
+        `${key} is the connection URL for a database of ${app.name}, so nothing was changed. Leave that variable out, compose it from references such as \${{database.url}}, or run Destroy Database first.`,
       );
     if (value === null || !isTemplate(value)) continue;
     if (value === old.config[key]) {
@@ -145,6 +145,6 @@ export function checkValues(
   return keptAsText.length === 0
     ? []
     : [
-        `These values were stored before references existed, so they stay text: ${joinNames(keptAsText)}. To make references of them, remove them and set them again.`,
+        `These variables were stored before references existed, so they stay text: ${joinNames(keptAsText)}. To make references of them, remove them and set them again.`,
       ];
 }

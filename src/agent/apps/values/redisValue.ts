@@ -14,7 +14,7 @@ export function checkRedisValue(app: AppRecord, values: Readonly<Record<string, 
   if (app.redis?.url !== undefined && Object.hasOwn(values, REDIS_VARIABLE))
     throw new AgentError(
       'invalidInput',
-      `${REDIS_VARIABLE} is the URL of the Redis of ${app.name}, so nothing was changed. Leave that value out, or run Destroy Redis first.`,
+      `${REDIS_VARIABLE} is the URL of the Redis of ${app.name}, so nothing was changed. Leave that variable out, or run Destroy Redis first.`,
     );
 }
 

@@ -147,7 +147,7 @@ function listNotes(state: State, app: SavedApp, kept: readonly string[], own: re
       folder.storage !== 'local' &&
       `The shared folder of ${name} stays in ${folder.storage === 'backups' ? 'the bucket of the backups' : folder.storage.url}. Its files are not copied, so keep that bucket.`,
     copiedLogins.length > 0 &&
-      `These values of ${name} contain the password of a database or a Redis, which may be another one now: ${joinNames(copiedLogins)}. Set them again.`,
+      `These variables of ${name} contain the password of a database or a Redis, which may be another one now: ${joinNames(copiedLogins)}. Set them again.`,
   ].filter((note) => typeof note === 'string');
 }
 

@@ -130,7 +130,7 @@ export const CODE_RULES: readonly Rule[] = [
   rule([/Error occurred prerendering page "(?<name>[^"]{1,200})"/], ({ name }, { text }) => {
     if (!text.includes(PLACEHOLDER_MARK)) return undefined;
     return {
-      cause: `Next.js renders the page ${quote(name)} during the build, which has no database and only placeholders for values.`,
+      cause: `Next.js renders the page ${quote(name)} during the build, which has no database and only placeholders for variables.`,
       nextStep: `Add "export const dynamic = 'force-dynamic'" to that page, or use getServerSideProps in the Pages Router.`,
     };
   }),

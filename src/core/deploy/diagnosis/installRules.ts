@@ -204,7 +204,8 @@ export const INSTALL_RULES: readonly Rule[] = [
   ),
   rule([/^code E40[13]$/m, /ERR_PNPM_FETCH_40[13]/, /YN0041: /], () => ({
     cause: 'The package registry has refused the download.',
-    nextStep: 'Give the build its token: list that under "Build values" in App Settings, and mount it as a secret.',
+    nextStep:
+      'Give the build its token: list that under "Build-time variables" in App Settings, and mount it as a secret.',
   })),
   rule([/^Could not resolve dependency:\n(?<detail>peer.{1,300})/m], ({ detail }) => ({
     cause: `The packages ask for versions that conflict: ${quote(detail)}.`,

@@ -42,7 +42,7 @@ const NO_COLUMN = /\bcolumn .{1,300} does not exist/;
 /** What to do about an error that is only quoted. */
 export const nextStepAfter = (error: string): string =>
   NO_COLUMN.test(error)
-    ? 'Unless the query has a wrong name, a change of the tables has not run. A deploy from the window offers new SQL files, and other migrations belong in the release command.'
+    ? 'Unless the query has a wrong name, a change of the tables has not run. A deploy from VS Code offers new SQL files, and other migrations belong in the release command.'
     : READ_ON;
 
 export const lastError: Rule = ({ text, end, crash, isRequest }) => {

@@ -108,4 +108,4 @@ export const CORRECT = 'Correct that file, and deploy again.';
 
 /** For an error whose cause we don't know. Neither an edit nor another deploy need help. */
 export const READ_ON =
-  'The cause may be in the code, in a value or in a service that it uses. The lines around that error may show which.';
+  'The cause may be in the code, in an environment variable or in a service that it uses. The lines around that error may show which.';

@@ -14,7 +14,7 @@ export function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
   return fix === undefined ? diagnosis : { ...diagnosis, fix };
 }
 
-const IN_FILE = `If the folder has a ${APP_FILE}, you can write values under "env" there, and a secret as { "ask": true }.`;
+const IN_FILE = `If the folder has a ${APP_FILE}, you can write variables under "env" there, and a secret as { "ask": true }.`;
 
 const setValues = (cause: string, action: string, values: Record<string, string>): Diagnosis =>
   advise(cause, `${action} with Set App Configuration, then deploy again. ${IN_FILE}`, { kind: 'setValues', values });
@@ -98,7 +98,7 @@ export const noValues: Rule = ({ text, step, app }) => {
   if (step !== undefined)
     return {
       cause: `The step needs ${joinNames(names)}, which the build does not get.`,
-      nextStep: `Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line. A ${APP_FILE} has "env" and "buildEnv" for the first two. If any value will do, put NAME=placeholder before the command instead.`,
+      nextStep: `Set each variable with Set App Configuration, list it under "Build-time variables" in App Settings, and declare it with ARG before that line. A ${APP_FILE} has "env" and "buildEnv" for the first two. If any value will do, put NAME=placeholder before the command instead.`,
     };
   if (app === undefined) return undefined;
   const asked = names.slice(0, MAX_NAMES);
@@ -137,7 +137,7 @@ const noTable = rule([NO_TABLE], (_, { text, app, isReleaseCommand = false }) =>
   if (interactivePushOf(app.releaseCommand ?? '') !== undefined)
     return advise(
       cause,
-      'Its schema is pushed by itself only to an empty database. Deploy the folder from the window, and apply the schema from the new image when the deploy offers it.',
+      'Its schema is pushed by itself only to an empty database. Deploy the folder from VS Code, and apply the schema from the new image when the deploy offers it.',
       { kind: 'pushSchema' },
     );
   const release = app.commands.get('release');
@@ -211,7 +211,7 @@ export const unknownService = rule(
   UNKNOWN_SERVICE,
   ({ name }) => ({
     cause: `The app connects to the host ${name}, which was not found.`,
-    nextStep: `Check the value or the setting from which the app takes that address. It may be missing, or name a host that exists only in development. For its database, use ${DATABASE_VARIABLE} or \${{database.host}} instead, and for another app NAME.internal.`,
+    nextStep: `Check the variable or setting from which the app takes that address. It may be missing, or name a host that exists only in development. For its database, use ${DATABASE_VARIABLE} or \${{database.host}} instead, and for another app NAME.internal.`,
   }),
   'end',
 );

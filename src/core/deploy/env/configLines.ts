@@ -39,7 +39,7 @@ const DOUBTS: readonly (readonly [holds: (line: EnvLine) => boolean, text: strin
   ],
   [
     (line) => /^[^=;]*\s[A-Z][A-Z\d_]*=/.test(withoutQuotes(line)),
-    `seems to set two values. Put each on its own line. ${AS_TEXT}`,
+    `seems to set two variables. Put each on its own line. ${AS_TEXT}`,
   ],
   [(line) => /^[‘‚“„«].*[’‘”“»]$/.test(withoutQuotes(line)), `has typographic quotes. Use straight ones. ${AS_TEXT}`],
   [

@@ -17,7 +17,7 @@ const IN_WORD = /(?<=\w)\$(?=(\w+))/g;
 export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
   const parsed = parseEnvFile(text, { skipsBareNames: true });
   if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
-  if (parsed.lines.length > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
+  if (parsed.lines.length > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} variables.`);
   const values = new Map<string, string>();
   const known = new Map(outer);
   for (const { name, template: written } of parsed.lines) {

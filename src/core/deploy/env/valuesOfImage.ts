@@ -82,12 +82,14 @@ export async function keepValuesOfImage(
   const { files, names, unfit, problem, choices } = await readOffer(deploy, rules, build, running);
   const cause = `The image that ${app} runs was built with ${joinNames(files)}, which git does not track. Builds no longer get such a file.`;
   if (unfit.length > 0)
-    warn(`${cause} So ${app} no longer gets these values, which are meant for development: ${joinNames(unfit, 50)}.`);
+    warn(
+      `${cause} So ${app} no longer gets these variables, which are meant for development: ${joinNames(unfit, 50)}.`,
+    );
   if (names.length === 0 && problem === undefined) return {};
-  const loss = problem ?? `So ${app} would lose these values: ${joinNames(names, 50)}.`;
+  const loss = problem ?? `So ${app} would lose these variables: ${joinNames(names, 50)}.`;
   if (context.askAboutEnvFiles === undefined)
     throw invalidInput(
-      `${app} was not deployed. ${cause} ${loss} Set the values with Set App Configuration, pass "dropEnvFile": true to go on without them, or run Deploy This Folder in the window.`,
+      `${app} was not deployed. ${cause} ${loss} Set the variables with Set App Configuration, pass "dropEnvFile": true to go on without them, or run Deploy This Folder in VS Code.`,
     );
   return await context.askAboutEnvFiles({ text: `${cause} ${loss}`, choices: problem === undefined ? choices : [] });
 }

@@ -33,7 +33,7 @@ function describeValue(difference: Difference): string {
   const { name, text, live, isLiveRecorded, verdict } = difference;
   if (text === undefined) return `Remove ${name}`;
   const sets = `Set ${name} to ${show(text)}`;
-  if (verdict === 'conflict') return live === undefined ? sets + WAS_REMOVED : `${sets}, in place of its own value`;
+  if (verdict === 'conflict') return live === undefined ? sets + WAS_REMOVED : `${sets}, in place of its override`;
   if (live === undefined) return sets;
   return `${sets}, in place of ${isLiveRecorded ? show(live) : 'the value that it has'}`;
 }
@@ -84,14 +84,14 @@ export function describeLeft(app: string, difference: Difference, strandsData: b
   if (isGenerated)
     return `${app} keeps the value of ${name} that ${APP_FILE} had, because "generate" never replaces a value. To replace it, run Set App Configuration.`;
   if (kind === 'public')
-    return `${app} stays private. To give it an address, write "public": true into ${APP_FILE} and deploy from the window, or run App Settings.`;
+    return `${app} stays private. To give it an address, write "public": true into ${APP_FILE} and deploy from VS Code, or run App Settings.`;
   if (kind === 'uploads' && text !== undefined)
     return `${app} keeps its shared folder at ${live}, although ${APP_FILE} now names ${text}. To move it, choose Remove Shared Folder on its Shared folder row, and then run Add Shared Folder.`;
   const things: Partial<Record<FieldKind, readonly [thing: string, command: string]>> = {
     database: [`the ${databaseNamed(name)}`, 'Destroy Database'],
     redis: ['the Redis', 'Destroy Redis'],
     uploads: ['the shared folder', 'Remove Shared Folder on its Shared folder row'],
-    buildValue: [`the build value ${name}`, 'App Settings'],
+    buildValue: [`the build-time variable ${name}`, 'App Settings'],
   };
   const [thing, command] = things[kind] ?? [name, 'Set App Configuration'];
   return `${APP_FILE} no longer has ${thing}, but ${app} keeps it.${strandsData ? '' : ` To remove it, run ${command}.`}`;
@@ -119,7 +119,7 @@ export function describePostponed(app: string, differences: readonly Difference[
     ...sentence(
       values,
       (names) =>
-        `${notApplied} the app keeps what was set or removed in the cluster: ${names}. To change such a value, run Set App Configuration.`,
+        `${notApplied} the app keeps what was set or removed in the cluster: ${names}. To change such a variable, run Set App Configuration.`,
     ),
     ...sentence(
       stopped,
@@ -128,7 +128,7 @@ export function describePostponed(app: string, differences: readonly Difference[
     ...sentence(
       others,
       () =>
-        `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${others.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in the window.`,
+        `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${others.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in VS Code.`,
     ),
   ];
 }

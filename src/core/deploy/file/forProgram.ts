@@ -11,18 +11,18 @@ const refusalsOf = ({ changes }: FileProposal): string[] =>
     .filter(({ isRefused }) => isRefused === true)
     .map(
       ({ app, text }) =>
-        `Only a user can agree to this change of ${app}: ${text}. Correct ${APP_FILE}, or run Deploy This Folder in the window.`,
+        `Only a user can agree to this change of ${app}: ${text}. Correct ${APP_FILE}, or run Deploy This Folder in VS Code.`,
     );
 
 /** Whole sentences. With any, a program's deploy is refused. */
 export function obstaclesForProgram(proposal: FileProposal): string[] {
   const missing = missingOf(proposal).map(({ app, name }) => (app === proposal.app ? name : `${name} of ${app}`));
-  const advice = 'Set them, after creating the app if it is new, or run Deploy This Folder in the window.';
+  const advice = 'Set them, after creating the app if it is new, or run Deploy This Folder in VS Code.';
   return [
     ...refusalsOf(proposal),
     ...(missing.length === 0
       ? []
-      : [`${APP_FILE} asks for values that are not set: ${joinNames(missing, Infinity)}. ${advice}`]),
+      : [`${APP_FILE} asks for variables that are not set: ${joinNames(missing, Infinity)}. ${advice}`]),
   ];
 }
 

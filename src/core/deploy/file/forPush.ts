@@ -48,7 +48,7 @@ function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
   if (needs.length === 0) return;
   const advice =
     values.length === needs.length
-      ? 'Set each value with Set App Configuration, then push again.'
+      ? 'Set each variable with Set App Configuration, then push again.'
       : 'Run Deploy This Folder in VS Code once. After that, pushes work again.';
   refuse(
     `Nothing was built, because ${APP_FILE} asks for changes that a push can't make: ${needs.join('; ')}. ${advice}`,

@@ -90,7 +90,7 @@ const AppKey = matching(
 );
 const ValueName = matching(
   new RegExp(`^[A-Za-z_]\\w{0,${APP_LIMITS.configKey - 1}}$`),
-  `The name of a value has up to ${APP_LIMITS.configKey} letters, digits and underscores, and does not begin with a digit.`,
+  `The name of a variable has up to ${APP_LIMITS.configKey} letters, digits and underscores, and does not begin with a digit.`,
 );
 const ProcessType = matching(
   new RegExp(`^(?!release$|[_-])[a-z0-9_-]{0,${APP_LIMITS.typeName - 1}}[a-z0-9]$`),
@@ -113,14 +113,14 @@ const Generated = object({
 const Secret = v.pipe(
   object({
     generate: key(
-      'The first deploy generates 64 hexadecimal digits. The apps of this file share the value of the same name. A value that the app already has is never replaced.',
+      'The first deploy generates 64 hexadecimal digits. The apps of this file share the value of variables that have the same name. A value that the app already has is never replaced.',
       v.union([v.literal(true), Generated], 'This must be true, or an object such as { "bytes": 16 }.'),
     ),
     ask: key(
       'The deploy asks for the value, unless the app already has it. It is stored only in the cluster.',
       v.literal(true, 'This must be true.'),
     ),
-    optional: key('With "ask": programs and git push deploy even if the app lacks the value.', Switch),
+    optional: key('With "ask": scripts and git push deploy even if the app lacks the variable.', Switch),
   }),
   v.check(
     ({ generate, ask }) => (generate === undefined) !== (ask === undefined),
@@ -167,7 +167,7 @@ const PathTarget = v.union(
 
 const Database = object({
   further: key(
-    'The names of further databases. The app gets "cache" in CACHE_DATABASE_URL.',
+    'The names of additional databases. The app gets "cache" in CACHE_DATABASE_URL.',
     list(
       checked(
         /^[a-z][a-z0-9]*$/,
@@ -277,7 +277,7 @@ const App = object({
     record(ValueName, Value, FILE_LIMITS.values),
   ),
   buildEnv: key(
-    'The names of the values that the build gets as ARG. Public ones, such as VITE_*, need not be listed.',
+    'The names of the variables that the build gets as ARG. Public ones, such as VITE_*, need not be listed.',
     list(ValueName, SETTING_LIMITS.buildValues),
   ),
 });

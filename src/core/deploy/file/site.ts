@@ -60,7 +60,7 @@ export function withFreeName(
   const cause = `${owner} has the internal name ${internalName} already, so a call to http://${internalName} would reach ${owner} and its data, and not ${app.name}.`;
   if (plannedApp(kept, owner) !== undefined)
     return { app: others, warnings: [`${cause} Remove it from ${owner} in App Settings, and deploy again.`] };
-  const cure = `Remove "internalName" from "${app.key}" in ${APP_FILE}. If code calls that name, give it the address in a value instead, as \${{${app.key}.internalUrl}}.`;
+  const cure = `Remove "internalName" from "${app.key}" in ${APP_FILE}. If code calls that name, give it the address in a variable instead, as \${{${app.key}.internalUrl}}.`;
   const ofOthers = `If ${owner} is deployed from this file too, it then loses the name, so first let other sites call ${internalAddress(owner)}.`;
   throw mistakeAt(file, ['apps', app.key, 'internalName'], `${cause} ${cure} ${ofOthers}`);
 }

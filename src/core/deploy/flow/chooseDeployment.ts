@@ -33,7 +33,7 @@ async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<De
   const { cluster, source } = deployment.request;
   if (source.kind === 'image') return deployment;
   if (!hasAbility(cluster, 'databases')) {
-    const notice = `${APP_FILE} does not apply on ${cluster.software.title}, so the app gets none of its databases, values and settings.`;
+    const notice = `${APP_FILE} does not apply on ${cluster.software.title}, so the app gets none of its databases, variables and settings.`;
     return (await hasAppFile(flow, source)) ? { ...deployment, notices: [...deployment.notices, notice] } : deployment;
   }
   if (flow.questions.hasUser || deployment.declared?.isDraft === false || source.kind !== 'docker') return deployment;

@@ -140,7 +140,7 @@ export async function withoutIgnoredFiles(
     envFiles,
     notes: [
       envFiles.length > 0 &&
-        `Git does not track ${joinNames(envFiles)}, so the build gets only the public values, such as VITE_*. Set the others with Set App Configuration. To send a whole file, commit it, or name it in a COPY.`,
+        `Git does not track ${joinNames(envFiles)}, so the build gets only the public variables, such as VITE_*. Set the others with Set App Configuration. To send a whole file, commit it, or name it in a COPY.`,
       others.length > 0 &&
         `Git ignores ${joinNames(others)}, so the site is built without that. To publish a file, commit it, or add !PATH as the last line of .dockerignore.`,
     ].filter((note) => note !== false),

@@ -119,7 +119,7 @@ export async function packFolder(
   });
   if (Buffer.byteLength(JSON.stringify(publicFiles)) > APP_LIMITS.configBytes) {
     warn(
-      `The public values in the .env files exceed ${APP_LIMITS.configBytes} bytes, so none of them is passed to the build.`,
+      `The public variables in the .env files exceed ${APP_LIMITS.configBytes} bytes, so none of them is passed to the build.`,
     );
     publicFiles = {};
   }

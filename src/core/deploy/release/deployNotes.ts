@@ -32,18 +32,18 @@ export const warnOfSilence = ({ isSilent }: Visit): string[] =>
  */
 export function describeFirstPage(visit: Visit, httpsAddress?: string): string | undefined {
   const { status, leadsTo, needsHttps, needsCertificate, isClosed, answersAt } = visit;
-  if (leadsTo !== undefined) return `Its first page leads to ${leadsTo}, which this cluster does not serve.`;
+  if (leadsTo !== undefined) return `Its home page leads to ${leadsTo}, which this cluster does not serve.`;
   const notes = isClosed === true ? ['It stays closed to visitors until you turn maintenance off.'] : [];
   if (needsHttps === true)
     notes.push(
       httpsAddress === undefined
-        ? 'Its first page leads to HTTPS, which this cluster does not serve yet. Run Enable HTTPS.'
-        : `Its first page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
+        ? 'Its home page leads to HTTPS, which this cluster does not serve yet. Run Enable HTTPS.'
+        : `Its home page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
     );
-  if (needsCertificate === true) notes.push(`Its first page leads to HTTPS. ${NO_CERTIFICATE}`);
+  if (needsCertificate === true) notes.push(`Its home page leads to HTTPS. ${NO_CERTIFICATE}`);
   if (status === 404 && answersAt === undefined)
     notes.push(
-      'Its first page is 404 (not found). That is normal for an API, but for a site it means that its pages are missing.',
+      'Its home page is 404 (not found). That is normal for an API, but for a site it means that its pages are missing.',
     );
   return notes.join(' ') || undefined;
 }

@@ -43,7 +43,7 @@ export async function readPublicFiles(
       files[file] = text === undefined ? null : parsePublicValues(text);
     } catch (error) {
       warn(
-        `The values in ${file} are not passed to the build. ${ClusterError.is(error) ? error.message : "It can't be read."}`,
+        `The variables in ${file} are not passed to the build. ${ClusterError.is(error) ? error.message : "It can't be read."}`,
         file,
       );
       files[file] = null;

@@ -110,7 +110,7 @@ export const settingsProblem = ({
   (typeof internalName === 'string' ? internalNameProblem(internalName) : undefined) ??
   pathsProblem(paths) ??
   countProblem(commands, 'commands', SETTING_LIMITS.commands) ??
-  countProblem(buildValues, 'build values', SETTING_LIMITS.buildValues);
+  countProblem(buildValues, 'build-time variables', SETTING_LIMITS.buildValues);
 
 export const callerCountProblem = (apps: readonly string[]): string | undefined =>
   countProblem(apps, 'callers', SETTING_LIMITS.allowedCallers);

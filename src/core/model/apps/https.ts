@@ -24,7 +24,7 @@ export interface Certificate {
 export const describeHeldRedirect = (heldFor: readonly string[]): string =>
   heldFor.length === 0
     ? 'The certificate came late, so HTTP is not redirected to HTTPS until the deploy has ended.'
-    : `HTTP is not redirected to HTTPS yet, because the address has http:// in ${joinNames(heldFor)}. Change it to https://, as Update Values does. If a build reads the variable, deploy again afterwards.`;
+    : `HTTP is not redirected to HTTPS yet, because the address has http:// in ${joinNames(heldFor)}. Change it to https://, as Update Variables does. If a build reads the variable, deploy again afterwards.`;
 
 /** Such as 2027-03-01, in UTC. */
 export const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);

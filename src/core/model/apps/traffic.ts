@@ -111,7 +111,7 @@ export const GAP_CAUSES = {
   flood: 'the app printed faster than a node stores',
   fullDisk: "a node's disk was nearly full",
   unreadable:
-    "Docker can't read the output of a process, as happens after a full disk. A deploy or `deis ps:restart` mends that",
+    "Docker can't read the output of a process, as happens after a full disk. A deploy or `deis ps:restart` fixes that",
   stopped: 'a node or its agent stopped suddenly',
   nodeRemoved: 'a node has left the cluster with its part of the log',
 } as const;

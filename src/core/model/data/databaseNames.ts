@@ -23,6 +23,6 @@ export function furtherNameProblem(name: string): string | undefined {
 export function furtherNamesProblem(names: readonly string[]): string | undefined {
   if (names.length === 0) return 'Enter at least one name, such as cache.';
   if (new Set(names).size > MAX_FURTHER_DATABASES)
-    return `An app can have at most ${MAX_FURTHER_DATABASES} further databases.`;
+    return `An app can have at most ${MAX_FURTHER_DATABASES} additional databases.`;
   return names.map(furtherNameProblem).find((problem) => problem !== undefined);
 }

@@ -37,7 +37,7 @@ function textOf(skipped: Exclude<Skipped, { kind: 'unusedKeys' }>): string {
     case 'otherComposeFile':
       return 'This Compose file, which is not read';
     case 'missingEnvFile':
-      return 'The values of this env_file, which does not exist';
+      return 'The variables of this env_file, which does not exist';
   }
 }
 

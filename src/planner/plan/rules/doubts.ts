@@ -65,7 +65,7 @@ export const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
   unsearched: 'the project has too many files for the plan to rule out a proxy that protects that API',
   guarded: "the front end's web server asks for a password, or has a configuration that the plan can't read",
   unread: 'the front end has too many files for the plan to find all its routes and API calls',
-  rendered: 'the pages are rendered on a server, so browsers may never need to call that API',
+  rendered: 'the front end is rendered on a server, so browsers may never need to call that API',
   unclearCalls: "the front end's code mentions the API's paths, but nothing shows that browsers call them",
   ownApi: 'the front end has routes of its own below /api',
   noCalls: 'nothing shows that browsers call it',

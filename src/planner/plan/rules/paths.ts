@@ -132,7 +132,7 @@ function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undef
     if (site !== undefined && !isHeldBack(link) && (sent.length === 0 || prefix === '/api'))
       remarks.refuse(
         from(source),
-        `The pages reach ${prefix || 'their API'} only through the development server's proxy, which does not exist in production. Send those paths to ${site.api}. It gets each path unchanged, so its routes have to include the prefix.`,
+        `The front end reaches ${prefix || 'its API'} only through the development server's proxy, which does not exist in production. Send those paths to ${site.api}. It gets each path unchanged, so its routes have to include the prefix.`,
       );
     else
       remarks.leaveOut(
@@ -148,7 +148,7 @@ function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undef
   if (fixedAddress !== undefined)
     remarks.refuse(
       from(fixedAddress.source),
-      `The pages call ${fixedAddress.host}, which is not their API in the cluster. Call a path without a host, or take the address from a public value such as VITE_API_URL.`,
+      `The front end calls ${fixedAddress.host}, which is not its API in the cluster. Call a path without a host, or take the address from a public variable such as VITE_API_URL.`,
     );
 }
 
@@ -169,7 +169,7 @@ function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
   if (fixed !== undefined)
     api.sheet.refuse(
       inFolder(api, fixed.place),
-      'The API allows only the CORS origins that are written in its code, so browsers would block the calls of the pages. Read the origin from a value such as CORS_ORIGIN, which the plan fills in.',
+      'The API allows only the CORS origins that are written in its code, so browsers would block the calls of the front end. Read the origin from a variable such as CORS_ORIGIN, which the plan fills in.',
     );
 }
 
@@ -185,7 +185,7 @@ export function connectSite(layout: Arrangement, [pages, api]: readonly App[], r
   if (api.sheet.isOffered || api.build?.problem !== undefined) {
     remarks.refuse(
       api.build?.place ?? '',
-      `The pages would go live without their API, ${api.key}, so their calls to it would fail.`,
+      `The front end would go live without its API, ${api.key}, so its calls to that API would fail.`,
     );
     return undefined;
   }

@@ -194,7 +194,7 @@ export function assignStore(store: Store, apps: readonly App[], { others, parts,
       if (other !== service && !other.image.includes('bouncer') && uses(app.services, other))
         app.sheet.refuse(
           source,
-          `${app.key} also uses the service ${other.name}, but the plan would point the values for both services to the same ${STORES[store].title}.`,
+          `${app.key} also uses the service ${other.name}, but the plan would point the variables for both services to the same ${STORES[store].title}.`,
         );
   }
 }

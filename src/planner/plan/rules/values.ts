@@ -220,7 +220,7 @@ function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefin
   return {
     ...outcome,
     asWritten: {
-      title: `${name} points to ${host}. Which API should the pages call?`,
+      title: `${name} points to ${host}. Which API should the front end call?`,
       answers: [
         { label: 'The API in the Cluster', detail: `${name} is set to the address of the API that this plan deploys` },
         { label: host, detail: 'The data that visitors enter is sent to that host' },

@@ -78,6 +78,6 @@ async function takeBack(
 /** What runs is this change, whose answer was lost, or another one, which the controller has merged with the new values. */
 const notTakenBack = ({ message, facts }: ClusterError, app: string): ClusterError =>
   new ClusterError(
-    `${message} A change to ${app} is still running and may contain the new values. Check the values when it has finished.`,
+    `${message} A change to ${app} is still running and may contain the new values. Check the variables when it has finished.`,
     facts,
   );

@@ -41,7 +41,7 @@ export const compose = {
   title: 'one plan gives a Compose project its stores, its worker and the values of .env, and the tree shows them',
   async run(window) {
     const address = await openShop(window);
-    await window.rowSays(/^Configuration/, /\d values/);
+    await window.rowSays(/^Configuration/, /\d variables/);
     await window.expand('Configuration');
     for (const name of ['DATABASE_URL', 'REDIS_URL', 'PORT']) await window.rowSays(name, 'automatic');
     await window.rowSays(/^Database/, 'no tables');

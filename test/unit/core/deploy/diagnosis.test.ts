@@ -93,7 +93,7 @@ describe('The message of a failed deploy', () => {
   it('says that a build does not get the values and the database of the app', () => {
     const thrown = (error: string): string => ofStep([error, '    at load (/app/config.js:1:7)']);
 
-    assert.match(thrown('Error: STRIPE_KEY is not set'), /needs STRIPE_KEY.*"Build values"/);
+    assert.match(thrown('Error: STRIPE_KEY is not set'), /needs STRIPE_KEY.*"Build-time variables"/);
     assert.match(thrown('Error: DATABASE_URL is not set'), /needs the database or its address/);
     assert.match(thrown('Error: connect ECONNREFUSED 127.0.0.1:5432'), /needs the database.*release command/);
   });

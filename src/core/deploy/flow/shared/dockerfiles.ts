@@ -19,7 +19,7 @@ async function refuseReplacing(
   );
   if (hasOwn)
     throw invalidInput(
-      `Nothing was deployed. ${app} is built from a Dockerfile that ${folder} lacks. Bring that back, or run Deploy This Folder in the window to write a new one.`,
+      `Nothing was deployed. ${app} is built from a Dockerfile that ${folder} lacks. Bring that back, or run Deploy This Folder in VS Code to write a new one.`,
     );
 }
 

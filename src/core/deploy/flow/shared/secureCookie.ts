@@ -52,7 +52,7 @@ async function withBrowserAddresses(flow: Flow, deployment: Deployment, results:
 /** Each address has its own certificate, and a browser does not ask about one that only a script calls. */
 function describeHttps(address: string, others: readonly Deployed[]): string {
   const apis = others.flatMap(({ browserAddress }) => browserAddress ?? []);
-  const also = apis.length === 0 ? '' : ` Do the same at ${joinNames(apis)}, or the pages can't call that address.`;
+  const also = apis.length === 0 ? '' : ` Do the same at ${joinNames(apis)}, or the front end can't call that address.`;
   return `Its logins need ${address}. ${BROWSER_WILL_ASK}${also}`;
 }
 

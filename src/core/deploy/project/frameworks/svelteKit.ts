@@ -12,7 +12,7 @@ export const svelteKit: Framework = {
     findText(code, /./, /["']\$env\/static\/private["']/)
       .filter(() => code.dockerfile.includes(ALL_PUBLIC))
       .map(({ place }) => ({
-        text: `$env/static/private copies values into the image, but a build has no secrets. Write import { env } from '$env/dynamic/private', and read env.NAME.`,
+        text: `$env/static/private copies variables into the image, but a build has no secrets. Write import { env } from '$env/dynamic/private', and read env.NAME.`,
         source: place,
       })),
   build: {

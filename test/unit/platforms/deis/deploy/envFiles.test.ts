@@ -21,7 +21,7 @@ describe('A deploy of a folder with an .env file that git ignores', () => {
     v1.controller.add('shop', 1);
     const source = { kind: 'docker', folder: await folderOf(t, files) } as const;
 
-    await assert.rejects(deploy(undefined, source, tools), /would lose these values: PAY_KEY.*"dropEnvFile": true/);
+    await assert.rejects(deploy(undefined, source, tools), /would lose these variables: PAY_KEY.*"dropEnvFile": true/);
   });
 
   it('stops again only after a rollback to an image from before the answer', async (t) => {
@@ -35,7 +35,7 @@ describe('A deploy of a folder with an .env file that git ignores', () => {
     await pack();
     shop.images[0]?.releases.push(5);
 
-    await assert.rejects(pack(), /would lose these values: PAY_KEY/);
+    await assert.rejects(pack(), /would lose these variables: PAY_KEY/);
   });
 
   it('sends only the public lines, and stores the values if the user wants that', async (t) => {

@@ -29,6 +29,7 @@ import { isUnderstood, readState } from '../cluster/state';
 import type { TurnRecord } from '../cluster/turnRecord';
 import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/placement';
 import { mayHaveData } from '../checks/warnings';
+import { Calm } from './calm';
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;
@@ -51,6 +52,7 @@ export class Reconciler {
   readonly #placement: Placement;
   readonly #findLost: (tasks: readonly Task[]) => Task[];
   readonly #blockades: Blockades;
+  readonly #calm = new Calm();
   readonly #abandoned = new Durations();
   readonly #stalled = new Durations();
   readonly #uneven = new Durations();
@@ -67,7 +69,7 @@ export class Reconciler {
   }
 
   async run(): Promise<void> {
-    if (!this.#agent.view.isLeader) return;
+    if (!this.#agent.view.isLeader || this.#calm.mayRest(this.#agent)) return;
     const services = await listServices();
     const tasks = await listTasks({ 'desired-state': ['running'] });
     const records = await readState();

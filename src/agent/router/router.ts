@@ -30,13 +30,22 @@ async function command(socketPath: string, text: string, idleMs = 20 * SECOND): 
   return (await readAll(socket)).toString().trim();
 }
 
+const withoutProcesses = (routing: Routing): Routing => ({
+  ...routing,
+  routes: routing.routes.map((route) => ({ ...route, servers: [], spares: [] })),
+});
+
 /** All that only a reload can change. */
 function fixedPartOf(routing: Routing): string {
-  const routes = routing.routes.map((route) => ({ ...route, servers: [], spares: [] }));
-  const files = haproxyFiles('', { ...routing, routes });
+  const files = haproxyFiles('', withoutProcesses(routing));
   files.delete(PROCESS_MAP);
   return JSON.stringify([...files, routing.tls]);
 }
+
+/** Writing the files takes long with many apps, and most changes are only about processes. */
+const hasSameFixedPart = (old: Routing, routing: Routing): boolean =>
+  JSON.stringify(withoutProcesses(old)) === JSON.stringify(withoutProcesses(routing)) ||
+  fixedPartOf(old) === fixedPartOf(routing);
 
 /** Keyed by the server name that HAProxy's commands use. */
 const serversOf = ({ routes }: Routing) =>
@@ -65,8 +74,8 @@ export class Router {
   refusedCalls: RefusedCall[] = [];
   /** Gets the new requests to an app whenever the counters are read. */
   onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
-  /** Of `served`, for comparing it. */
-  #servedTexts = { whole: '', fixedPart: '' };
+  /** `served` as JSON. */
+  #servedText = '';
   readonly #counting = pLimit(1);
   readonly #address: string;
   readonly #haproxy: Installation;
@@ -92,7 +101,7 @@ export class Router {
     const old = this.served;
     const routing = this.#handover.apply((await this.#isCrowded()) ? { ...planned, isCrowded: true } : planned);
     const whole = JSON.stringify(routing);
-    if (old !== undefined && whole === this.#servedTexts.whole) return;
+    if (old !== undefined && whole === this.#servedText) return;
     this.#rememberVersions(routing);
     const replaced = new Map<string, string | undefined>();
     try {
@@ -102,17 +111,16 @@ export class Router {
         if (replaced.get(file) !== text) await replaceFile(file, text, 0o600);
       }
       // A reload forgets which servers are down and leaves a process behind, so app processes are changed without a reload.
-      const fixedPart = fixedPartOf(routing);
       const isDone =
         old !== undefined &&
-        fixedPart === this.#servedTexts.fixedPart &&
+        hasSameFixedPart(old, routing) &&
         (await this.#swap(old, routing).catch(fallBackTo(false)));
       // The process that a reload replaces still answers on the connections that it has.
       if (!isDone && old !== undefined)
         await this.#editMap(gateEntries(old), gateEntries(routing)).catch(reportIfUnexpected);
       if (!isDone) await this.#reload();
       this.served = routing;
-      this.#servedTexts = { whole, fixedPart };
+      this.#servedText = whole;
     } catch (error) {
       this.served = undefined;
       // HAProxy could not restart with files that it refuses.

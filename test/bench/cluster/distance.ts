@@ -20,7 +20,8 @@ const RUNS = Number(process.argv[2]);
 const FAR_MS = 100;
 /** At this distance, the load of the computer hardly changes the count. */
 const VERY_FAR_MS = 1_000;
-const MAX_ROUND_TRIPS = 15;
+/** Eight, and the noise of the deploy's own time. */
+const MAX_ROUND_TRIPS = 8.5;
 /** The rig's Docker client, and the ssh that it starts, see only this folder. It ends with the rig. */
 const DOCKER_ROOT = '/run/rig/root';
 const SSH_CONFIG = `
@@ -105,7 +106,8 @@ async function measure(name: string, work: () => Promise<unknown>, goal: { limit
     name: `${name}: round trips at ${ms} ms`,
     value: ((seconds - near) * 1000) / ms,
     unit: 'more',
-    ...goal,
+    // At the shorter distance, that noise is worth several round trips.
+    ...(ms === VERY_FAR_MS && goal),
     note: `${seconds.toFixed(2)} s; nearby: ${near.toFixed(2)} s`,
   });
   const far = row(FAR_MS, median(runs.map((each) => each.far)));

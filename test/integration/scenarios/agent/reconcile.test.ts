@@ -51,6 +51,26 @@ describe("The leader's loop for apps", () => {
     );
   });
 
+  it('rests while nothing happens, and wakes when a node reports news, falls silent, or a record changes', async (test) => {
+    const { cluster, edit } = await withShop(test);
+    const [, , node] = cluster.nodes;
+    let rounds = 0;
+    cluster.intercept(/^GET \/services$/, (send) => ++rounds && send());
+    const roundsAfter = async (event: () => unknown): Promise<number> => {
+      await cluster.pass(65);
+      await event();
+      await cluster.pass(6);
+      rounds = 0;
+      await cluster.pass(15);
+      return rounds;
+    };
+    assert.equal(await roundsAfter(() => undefined), 1);
+    assert.equal(await roundsAfter(() => (node.report = { isFull: false })), 5);
+    assert.equal(await roundsAfter(() => edit({ configNames: ['A'] })), 5);
+    assert.equal(await roundsAfter(() => (node.isStalled = true)), 5);
+    assert.equal(await roundsAfter(() => undefined), 5);
+  });
+
   it("removes the services and domains of a destroyed app, but not the owner's own service", async (test) => {
     const { cluster, swarm } = await withShop(test);
     swarm.services.add({ ...swarm.services.find('shop_web').Spec, Name: 'own', Labels: {} });

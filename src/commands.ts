@@ -33,7 +33,7 @@ import { setToken } from './ui/account/setToken';
 import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/units/commands';
 import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
-import { showPlan } from './ui/deploy/forProgram';
+import { showPlan } from './ui/deploy/forApiCaller';
 import { deployApp, deployAppTo, deployFolder } from './ui/deploy/deploy';
 import { databaseCommands } from './ui/database/commands';
 import { backupCommands } from './ui/backups/commands';

@@ -36,7 +36,7 @@ export const confirm = async (question: string, detail: string, button: string):
   (await showWarning(question, { modal: true, detail }, button)) === button;
 
 /** Reports the result of a command to a user. A program gets no message. */
-export function tell(call: { readonly by: 'user' | 'program' }, message: string): void {
+export function tell(call: { readonly by: 'user' | 'apiCaller' }, message: string): void {
   if (call.by === 'user') void showInfo(message);
 }
 

@@ -68,7 +68,7 @@ export type Call =
       readonly faultId?: string | undefined;
       readonly resource?: vscode.Uri;
     }
-  | { readonly by: 'program'; readonly args: Arguments };
+  | { readonly by: 'apiCaller'; readonly args: Arguments };
 
 /** Tree rows have a target, the Explorer and editors a resource. Any other argument must be an argument object from a program. */
 export function readCall(argument: unknown): Call {
@@ -90,7 +90,7 @@ export function readCall(argument: unknown): Call {
       ...(faultId !== undefined && { faultId }),
     };
   }
-  return { by: 'program', args: readArguments(argument) };
+  return { by: 'apiCaller', args: readArguments(argument) };
 }
 
 /** Implemented by tree rows. `isRow` distinguishes them from argument objects with a `target`. */
@@ -174,7 +174,7 @@ async function findTarget(
   options: TargetOptions,
 ): Promise<ResolvedTarget | undefined> {
   await operator.get();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const cluster = findCluster(operator, call.args.string('cluster'));
     return options.node === undefined ? { cluster } : { cluster, node: findNode(cluster, call.args.string('node')) };
   }

@@ -189,7 +189,7 @@ describe('Commands for the administrator', () => {
   it('Add User asks nothing when a program calls it, and resolves with the login', async () => {
     const args = readArguments({ cluster: cluster.id, username: 'ann', email: 'ann@example.com' });
 
-    const invitation = await addUser(services, { by: 'program', args });
+    const invitation = await addUser(services, { by: 'apiCaller', args });
 
     assert.deepEqual(done, [{ username: 'ann', email: 'ann@example.com' }]);
     assert.equal((invitation as { password: string }).password, password);

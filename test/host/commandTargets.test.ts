@@ -178,7 +178,7 @@ describe('The cluster that a command acts on', () => {
   it('Refresh refreshes everything for a user, whatever row is selected, and one cluster for a program', async () => {
     boxes = answerBoxes();
     await refresh(window.services, { by: 'user', target: new Target('deis-first') });
-    await refresh(window.services, { by: 'program', args: readArguments({ cluster: 'deis-first' }) });
+    await refresh(window.services, { by: 'apiCaller', args: readArguments({ cluster: 'deis-first' }) });
 
     assert.deepEqual(window.done, ['refresh everything', 'refresh deis-first']);
   });

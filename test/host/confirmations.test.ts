@@ -205,7 +205,7 @@ describe('Confirmation dialogs', () => {
       answer();
       const args = { cluster: 'deis-aaaaa', node: 'deis-2', confirmed: true };
       const run = (more: object): unknown =>
-        powerCommand('power_off')(core.services, { by: 'program', args: readArguments({ ...args, ...more }) });
+        powerCommand('power_off')(core.services, { by: 'apiCaller', args: readArguments({ ...args, ...more }) });
       core.refusal = new ClusterError('Quorum would break.', { code: 'breaksQuorum' });
 
       await assert.rejects(async () => await run({}), /Quorum would break\. .*pass "breakQuorum": true\./);
@@ -398,7 +398,7 @@ describe('Confirmation dialogs', () => {
   it('Repair Cluster with keepRouters stores the number of routers before it restores anything', async () => {
     answer();
     const args = readArguments({ cluster: 'deis-aaaaa', confirmed: true, keepRouters: true });
-    await repairCluster(core.services, { by: 'program', args });
+    await repairCluster(core.services, { by: 'apiCaller', args });
 
     assert.deepEqual(core.done, ['keep the routers of deis-aaaaa', 'repair deis-aaaaa']);
   });

@@ -161,8 +161,8 @@ describe('The DNS commands', () => {
 
   it('A program gets the result of the check, and an unknown argument is refused', async () => {
     const args = { cluster: 'deis-aaaaa' };
-    assert.equal(await run('deis.dns.check', { by: 'program', args: readArguments(args) }), report);
-    const call: Call = { by: 'program', args: readArguments({ ...args, domain: 'x' }) };
+    assert.equal(await run('deis.dns.check', { by: 'apiCaller', args: readArguments(args) }), report);
+    const call: Call = { by: 'apiCaller', args: readArguments({ ...args, domain: 'x' }) };
     await assert.rejects(run('deis.dns.check', call), /Unknown argument domain/);
   });
 });

@@ -262,7 +262,7 @@ describe('Run Fault Drill', function () {
 
   it('Run Fault Drill gives the report to a program, which must confirm', async () => {
     boxes = answerBoxes();
-    const call = (args: object) => runFaultDrill(services(), { by: 'program', args: readArguments(args) });
+    const call = (args: object) => runFaultDrill(services(), { by: 'apiCaller', args: readArguments(args) });
 
     await assert.rejects(call({ cluster: 'deis-aaaaa' }), /needs "confirmed": true/);
     await assert.rejects(call({ cluster: 'deis-aaaaa', nodes: 'deis-1', confirmed: true }), /"nodes" must be a list/);

@@ -2,7 +2,7 @@ import type { Deployed } from '../../src/core/deploy/deployOperations';
 import type { DeployCaller } from '../../src/core/deploy/flow/shared/caller';
 import { asGiven, type SourceRequest } from '../../src/core/deploy/flow/shared/deployment';
 import type { Flow } from '../../src/core/deploy/flow/shared/flow';
-import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../src/core/deploy/flow/apiCallerQuestions';
 import { addStores } from '../../src/core/deploy/flow/shared/addStores';
 import type { FoundApp } from '../../src/ui/calls/findApp';
 import { userQuestions } from '../../src/ui/deploy/userQuestions';
@@ -19,11 +19,11 @@ export const fakeRun =
 export function addPlanned(
   { core, cluster, app }: FoundApp,
   step: { kind: 'database'; names: readonly string[]; hasVector: boolean } | { kind: 'folder'; path: string },
-  by: 'user' | 'program' = 'user',
+  by: 'user' | 'apiCaller' = 'user',
 ): Promise<void> {
   const display = { step: withProgress, addedFolder: warnAboutFolder };
   const questions =
-    by === 'user' ? userQuestions({} as never, core, {} as never) : programQuestions(core.databases, display);
+    by === 'user' ? userQuestions({} as never, core, {} as never) : apiCallerQuestions(core.databases, display);
   const flow = { ...core, display, questions } as unknown as Flow;
   const stores = [{ ...step, app }];
   return addStores(flow, { request: { cluster }, stores } as never, {} as never, []);

@@ -127,7 +127,7 @@ describe('The commands for shared folders', () => {
     const found = { core, cluster: clusterOn('local'), app: 'shop' };
     await addPlanned(found, { kind: 'folder', path: '/app/uploads' });
     existing = 'The volume';
-    await assert.rejects(addPlanned(found, { kind: 'folder', path: '/app/uploads' }, 'program'), /already has files/);
+    await assert.rejects(addPlanned(found, { kind: 'folder', path: '/app/uploads' }, 'apiCaller'), /already has files/);
     assert.deepEqual(done, [['/app/uploads', { kind: 'volume' }]]);
   });
 

@@ -71,7 +71,7 @@ describe('The practice cloud that was left in slow motion', () => {
     const context = { globalState: { update: () => Promise.resolve() } };
     const services = { operator, context } as unknown as Services; // Only what it uses.
 
-    await startOver(services, { by: 'program', args: readArguments({ confirmed: true }) });
+    await startOver(services, { by: 'apiCaller', args: readArguments({ confirmed: true }) });
 
     assert.deepEqual(calls, [
       ['speed', 'practice', 60],

@@ -73,7 +73,7 @@ describe('HTTPS for a new cluster', () => {
     const services = { operator: { get: () => Promise.resolve(operator) } } as unknown as Services;
     const create = async (more: object) => {
       const args = readArguments({ confirmed: true, provider: 'digitalocean', platform: 'swarm', ...more });
-      return ((await createCluster(services, { by: 'program', args })) as { warning?: string }).warning;
+      return ((await createCluster(services, { by: 'apiCaller', args })) as { warning?: string }).warning;
     };
 
     assert.match((await create({})) ?? '', /has no HTTPS.*acceptTerms/);

@@ -152,7 +152,7 @@ describe('Another server for a cluster', () => {
   it('a program names the server, and is not asked', async () => {
     answer(0);
     const add = (more: object) =>
-      addNode(services(), { by: 'program', args: readArguments({ cluster: cluster.id, confirmed: true, ...more }) });
+      addNode(services(), { by: 'apiCaller', args: readArguments({ cluster: cluster.id, confirmed: true, ...more }) });
 
     await assert.rejects(add({}), /"server" is missing/);
     await add({ server: { host: 'large', port: 2200 } });

@@ -87,7 +87,7 @@ describe('Change Speed', () => {
   });
 
   it('a program chooses the practice cloud by a cluster or by its name', async () => {
-    const call = (args: object) => changeSpeed(services(), { by: 'program', args: readArguments(args) });
+    const call = (args: object) => changeSpeed(services(), { by: 'apiCaller', args: readArguments(args) });
 
     await call({ speed: 5 });
     await call({ speed: 'max', cluster: 'practice-today-1' });

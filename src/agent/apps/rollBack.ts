@@ -1,6 +1,6 @@
 import { recordForRollBack, settingsForRollBack } from '../../core/deploy/file/changes';
 import { liveValue } from '../../core/deploy/file/fields';
-import { isOwnValue } from '../../core/deploy/file/owner';
+import { isOverridden } from '../../core/deploy/file/owner';
 import { describeKept } from '../../core/model/deploys/rollBack';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
@@ -45,7 +45,7 @@ const listDiffering = (a: ReleaseData, b: ReleaseData): string[] =>
     .sort();
 
 const isSetByHand = ({ config, build }: ReleaseData, name: string): boolean =>
-  isOwnValue({ config, record: build?.record }, name);
+  isOverridden({ config, record: build?.record }, name);
 
 /**
  * The earlier release as it runs again. It keeps the secrets that a deis.jsonc has added since, because the app's data may need them.

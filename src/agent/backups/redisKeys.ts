@@ -26,7 +26,7 @@ const COMMANDS = `${SCRATCH}/appendonlydir/appendonly.aof.1.base.aof`;
 const SOCKET = `${SCRATCH}/socket`;
 /** The disk space that the files may take, as a multiple of the memory limit. */
 const ROOM = { snapshot: 2, withCommands: 4 } as const;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 /** It has no port and no rights, and is the first to be killed for memory. */
 const SCRATCH_SERVER =
@@ -113,7 +113,7 @@ async function waitForScratch(server: Server, wanted: string): Promise<string[]>
   for (;;) {
     const fields = await runCli(server, ['INFO', 'persistence']).catch(fallBackTo<string[]>([]));
     if (fields.includes(wanted)) return fields;
-    await sleep(LOOK_MS, server.signal);
+    await sleep(POLL_MS, server.signal);
   }
 }
 

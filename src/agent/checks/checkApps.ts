@@ -6,8 +6,8 @@ import { readApp, type AppRecord } from '../cluster/appRecord';
 import { hasCode, messageOf } from '../errors';
 import { log, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { copyData } from './copyData';
-import { findUnusedVariable, httpsOfferFor, lookAtDatabase, lookAtPage, PAGE_KINDS } from './look';
-import { lookAtFiles } from './lookAtFiles';
+import { findUnusedVariable, httpsOfferFor, checkDatabaseUse, checkHomePage, PAGE_KINDS } from './checkRunningApp';
+import { checkWrittenFiles } from './checkWrittenFiles';
 import { checksOf, dismissWarning, storeFindings, warningsOf } from './warnings';
 
 /** How long a deploy waits. The look after it goes on, and what it finds later appears under the app's row. */
@@ -15,11 +15,11 @@ const WAIT_MS = { beforeDeploy: 7 * SECOND, afterDeploy: 1.6 * SECOND } as const
 /** The pause grows with the age of the release, because data comes with the first visitor. */
 const PAUSE_MS = { first: 15 * SECOND, last: 5 * MINUTE } as const;
 
-type Look = (agent: Agent, app: AppRecord) => Promise<unknown>;
+type Check = (agent: Agent, app: AppRecord) => Promise<unknown>;
 
-const lookAt = (agent: Agent, app: AppRecord, looks: readonly Look[]): Promise<unknown> =>
+const runChecks = (agent: Agent, app: AppRecord, checks: readonly Check[]): Promise<unknown> =>
   Promise.all(
-    looks.map((look) => look(agent, app).catch((error: unknown) => log(`checks of ${app.name}: ${messageOf(error)}`))),
+    checks.map((check) => check(agent, app).catch((error: unknown) => log(`checks of ${app.name}: ${messageOf(error)}`))),
   );
 
 /** The warnings that are known after a short wait, including the dismissed ones. */
@@ -28,10 +28,10 @@ export async function checkApp(agent: Agent, { app, moment }: Input<'checkApp'>)
     const record = await readApp(app);
     if (Object.keys(record.scale).length === 0) return [];
     if (moment === 'beforeDeploy') {
-      const silent = await lookAtFiles(agent, record, WAIT_MS.beforeDeploy);
+      const silent = await checkWrittenFiles(agent, record, WAIT_MS.beforeDeploy);
       return [...warningsOf(await readApp(app)), ...silent];
     }
-    await Promise.race([lookAt(agent, record, [lookAtFiles, lookAtPage]), sleep(WAIT_MS.afterDeploy)]);
+    await Promise.race([runChecks(agent, record, [checkWrittenFiles, checkHomePage]), sleep(WAIT_MS.afterDeploy)]);
     return warningsOf(await readApp(app));
   } catch (error) {
     if (hasCode(error, 'notFound')) return [];
@@ -66,9 +66,9 @@ export class AppChecks {
       const pauseMs = Math.min(PAUSE_MS.last, Math.max(PAUSE_MS.first, Date.now() - release.createdAt));
       this.#dueAt.set(release.id, isDue ? now() + pauseMs : dueAt);
       if (isDue)
-        await lookAt(agent, app, [lookAtFiles, lookAtDatabase, ...(isPageDue(app, pauseMs) ? [lookAtPage] : [])]);
-      else if (hasConnected(agent, app)) await lookAt(agent, app, [lookAtDatabase]);
-      else if (hasGotCertificate(agent, app)) await lookAt(agent, app, [endCertificateWarning]);
+        await runChecks(agent, app, [checkWrittenFiles, checkDatabaseUse, ...(isPageDue(app, pauseMs) ? [checkHomePage] : [])]);
+      else if (hasConnected(agent, app)) await runChecks(agent, app, [checkDatabaseUse]);
+      else if (hasGotCertificate(agent, app)) await runChecks(agent, app, [endCertificateWarning]);
     }
   }
 }
@@ -80,7 +80,7 @@ const hasGotCertificate = (agent: Agent, app: AppRecord): boolean =>
   checksOf(app).findings.some(({ kind }) => kind === 'needsCertificate') && httpsOfferFor(agent, app) === 'on';
 
 /** A new app's certificate usually comes within seconds, so the warning does not wait for the next look. */
-const endCertificateWarning: Look = (_, app) => storeFindings(app, ['needsCertificate'], []);
+const endCertificateWarning: Check = (_, app) => storeFindings(app, ['needsCertificate'], []);
 
 export const CHECK_HANDLERS = {
   checkApp: async (agent, _, input) => ({ warnings: await checkApp(agent, input) }),

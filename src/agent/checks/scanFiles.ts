@@ -16,7 +16,7 @@ import {
   listKnownData,
   storeReplies,
   type NodeReply,
-} from './lookAtFiles';
+} from './checkWrittenFiles';
 import { checksOf, hasDismissed } from './warnings';
 
 const WAIT_MS = 10 * SECOND;

@@ -97,14 +97,14 @@ async function findLacking(agent: Agent, { old, data, deploy }: Proposal, signal
 }
 
 /** Two rules share one look at the database. */
-const looks = new WeakMap<Proposal, Promise<SqlFinding[]>>();
+const searches = new WeakMap<Proposal, Promise<SqlFinding[]>>();
 
 const ruleFor =
   (isApplicable: boolean): Rule =>
   async (agent, proposal, signal) => {
-    const look = looks.get(proposal) ?? findLacking(agent, proposal, signal);
-    looks.set(proposal, look);
-    return (await look).filter(({ canApply = false }) => canApply === isApplicable);
+    const search = searches.get(proposal) ?? findLacking(agent, proposal, signal);
+    searches.set(proposal, search);
+    return (await search).filter(({ canApply = false }) => canApply === isApplicable);
   };
 
 export const newSteps = ruleFor(true);

@@ -1,7 +1,7 @@
 /** What a push says when the app's output shows why it does not work. */
 import { describeDiagnosis, diagnose, withDiagnosis, withQuote } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
-import { describeFirstPage, isGoodAnswer, warnOfSilence } from '../../core/deploy/release/deployNotes';
+import { describeHomePage, isGoodAnswer, warnOfSilence } from '../../core/deploy/release/deployNotes';
 import { hasLocalHttps, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
@@ -25,10 +25,10 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
   return new AgentError(code, withDiagnosis(report, lines, found), lines);
 }
 
-function noteFirstPage(state: State, { name, settings }: AppRecord, visit: Visit): string[] {
+function noteHomePage(state: State, { name, settings }: AppRecord, visit: Visit): string[] {
   if (settings?.isPrivate === true) return [];
   const port = hasLocalHttps(state.cluster?.domain) ? state.git?.appPort : undefined;
-  const note = describeFirstPage(visit, port === undefined ? undefined : `https://${localHost(name)}:${port}`);
+  const note = describeHomePage(visit, port === undefined ? undefined : `https://${localHost(name)}:${port}`);
   const other = visit.answersAt === undefined ? [] : `It has no page at /, but answers at ${visit.answersAt}.`;
   return [other, note ?? []].flat();
 }
@@ -41,7 +41,7 @@ export async function adviseOnRelease(
   { version, ...visit }: Visit & { readonly version: number },
 ): Promise<string[]> {
   const { status, refusal } = visit;
-  if (isGoodAnswer(status) && refusal === undefined) return noteFirstPage(state, app, visit);
+  if (isGoodAnswer(status) && refusal === undefined) return noteHomePage(state, app, visit);
   const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
   const lines = log.flatMap((line) => (line.version === version && line.isOfFailedAttempt !== true ? line.text : []));
   const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };

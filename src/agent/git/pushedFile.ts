@@ -1,6 +1,6 @@
 /** Applies the deis.jsonc of a pushed commit. The hook only passes its text on, because it must not see the app's values. */
 import type { NamedApp } from '../../core/deploy/file/appFile';
-import { isInFrontOf } from '../../core/deploy/file/doors';
+import { isInFrontOf } from '../../core/deploy/file/accessRestrictions';
 import type { LiveApp } from '../../core/deploy/file/fields';
 import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';

@@ -4,20 +4,20 @@ import { APP_FILE } from '../../core/model/apps/appFile';
 import { plannedApp, type KeptPlan } from '../../core/model/deploys/keptPlan';
 import {
   listSqlFiles,
-  SQL_ORDERS,
+  SQL_CHOICES,
   type OpenSqlFiles,
   type SqlAnswer,
   type SqlFileHash,
-  type SqlOrder,
+  type SqlChoice,
   type Tables,
 } from '../../core/model/deploys/tables';
 import { AgentError } from '../errors';
 import { readPushOptions } from './history';
 
-function readOrder(): SqlOrder | undefined {
+function readSqlChoice(): SqlChoice | undefined {
   const given = new Set(readPushOptions().filter((option) => /^sql(?:=|$)/.test(option)));
-  const order = SQL_ORDERS.find((each) => given.has(`sql=${each}`));
-  if (given.size === Number(order !== undefined)) return order;
+  const choice = SQL_CHOICES.find((each) => given.has(`sql=${each}`));
+  if (given.size === Number(choice !== undefined)) return choice;
   throw new AgentError('invalidInput', 'Nothing was deployed. Push with either -o sql=apply or -o sql=skip.');
 }
 
@@ -28,7 +28,7 @@ function readOrder(): SqlOrder | undefined {
 export function refuseUnfinishedPlan(app: string, plan: KeptPlan | undefined): void {
   const planned = plannedApp(plan, app);
   const needsPlan = planned?.hasInit === true || planned?.release?.isDeclared === false;
-  if (plan === undefined || !needsPlan || readOrder() === 'skip') return;
+  if (plan === undefined || !needsPlan || readSqlChoice() === 'skip') return;
   throw new AgentError(
     'invalidInput',
     `Nothing was built, because the first deploy of ${app} has ended without a release, and this commit has no ${APP_FILE} with the SQL files and commands of its plan. Repeat that deploy, or run Deploy This Folder in VS Code as ${plan.app}. To release without them, push with -o sql=skip.`,
@@ -40,9 +40,9 @@ export async function answerForPush(
   tables: Tables | undefined,
   askForOpen: (files: SqlFileHash[]) => Promise<OpenSqlFiles | undefined>,
 ): Promise<SqlAnswer | undefined> {
-  const order = readOrder();
+  const choice = readSqlChoice();
   const files = tables === undefined ? [] : listSqlFiles(tables);
   const open = files.length < 2 ? undefined : await askForOpen(files);
   if (tables === undefined || open === undefined) return undefined;
-  return answerTo(offerSql(tables, open), order);
+  return answerTo(offerSql(tables, open), choice);
 }

@@ -6,7 +6,7 @@ import { describeMissingFile } from '../../core/deploy/file/describe';
 import { readAppFile } from '../../core/deploy/file/parse';
 import { readTables } from '../../core/deploy/file/readTables';
 import { nameAppsAround } from '../../core/deploy/file/site';
-import { describeMisnamed, describeSlips } from '../../core/deploy/file/slips';
+import { describeMisnamed, describeLikelyMistakes } from '../../core/deploy/file/likelyMistakes';
 import { hasFolder } from '../../core/deploy/source/origin';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError } from '../../core/model/errors';
@@ -49,7 +49,7 @@ async function read(
       'invalidInput',
       `${APP_FILE} names an image for ${name}, so a push has nothing to build. Run Deploy This Folder in VS Code.`,
     );
-  describeSlips(file, [app]).forEach(warn);
+  describeLikelyMistakes(file, [app]).forEach(warn);
   return {
     text: file.text,
     origin: isSameBuild && running !== undefined ? running : { ...build, top },

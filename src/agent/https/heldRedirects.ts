@@ -3,7 +3,7 @@
  * So the name's first redirect waits for those variables. Once it has begun, nothing holds it again.
  */
 import { refersToAddress } from '../../core/deploy/file/references';
-import { isOwnValue, lastTextOf } from '../../core/deploy/file/owner';
+import { isOverridden, lastTextOf } from '../../core/deploy/file/owner';
 import { fieldId } from '../../core/model/apps/appFile';
 import { findPlainValues } from '../../core/model/apps/https';
 import { hashOf } from '../../core/model/hash';
@@ -24,7 +24,7 @@ function listPlain(app: string, { config, build }: ReleaseData, domain: string):
   return Object.entries(config).flatMap(([name, value]) => {
     const isFilledIn = refersToAddress(lastTextOf(record, fieldId('value', name)) ?? '');
     if (!isFilledIn) return [];
-    if (Object.hasOwn(plain, name)) return isOwnValue({ record, config }, name) ? [] : `${name} of ${app}`;
+    if (Object.hasOwn(plain, name)) return isOverridden({ record, config }, name) ? [] : `${name} of ${app}`;
     // Pages keep the address that they were built with.
     const before = value.replaceAll(`s://${domain}`, `://${domain}`);
     return before !== value && publicHashes?.[name] === hashOf(before) ? `${name} in the image of ${app}` : [];

@@ -34,7 +34,7 @@ const AT_ONCE = 4;
 /** A deploy waits somewhat longer than this for a new app's certificate. */
 const LATE_MS = 20 * SECOND;
 /** The bounds of the exponential backoff between checks of a domain. */
-const LOOK_MS = { first: 2 * SECOND, last: MINUTE };
+const CHECK_PAUSE_MS = { first: 2 * SECOND, last: MINUTE };
 
 interface Parts {
   readonly address: string;
@@ -54,7 +54,7 @@ export class Issuer {
   readonly #parts: Parts;
   readonly #busy = new Set<string>();
   /** The last check of each domain that is due for a certificate. */
-  readonly #looks = new Map<string, { readonly at: number; readonly pauseMs: number }>();
+  readonly #checks = new Map<string, { readonly at: number; readonly pauseMs: number }>();
   /** A certificate is stored before its record names it, and must not be removed in between. */
   readonly #writes = pLimit(1);
 
@@ -80,13 +80,13 @@ export class Issuer {
         !paused.includes(host) &&
         nextOrderAt(recordOf(state, host), account) <= Date.now(),
     );
-    for (const domain of this.#looks.keys()) if (!due.includes(domain)) this.#looks.delete(domain);
+    for (const domain of this.#checks.keys()) if (!due.includes(domain)) this.#checks.delete(domain);
     if (account === undefined) return;
-    const lookedAt = (domain: string): number => this.#looks.get(domain)?.at ?? 0;
-    for (const domain of due.sort((a, b) => lookedAt(a) - lookedAt(b))) {
-      const last = this.#looks.get(domain);
+    const checkedAt = (domain: string): number => this.#checks.get(domain)?.at ?? 0;
+    for (const domain of due.sort((a, b) => checkedAt(a) - checkedAt(b))) {
+      const last = this.#checks.get(domain);
       if (this.#busy.size >= AT_ONCE || this.#busy.has(domain) || (last && now() < last.at + last.pauseMs)) continue;
-      this.#looks.set(domain, { at: now(), pauseMs: last ? Math.min(2 * last.pauseMs, LOOK_MS.last) : LOOK_MS.first });
+      this.#checks.set(domain, { at: now(), pauseMs: last ? Math.min(2 * last.pauseMs, CHECK_PAUSE_MS.last) : CHECK_PAUSE_MS.first });
       this.#busy.add(domain);
       void this.#certify(recordOf(state, domain), account)
         .catch((error: unknown) => log(`https: ${domain}: ${messageOf(error)}`))

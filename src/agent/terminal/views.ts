@@ -2,7 +2,7 @@
 import { nameDrift, summarizeFile } from '../../core/deploy/file/drift';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { withoutDismissed } from '../../core/model/apps/checks';
-import { modesForPrograms, nameModes } from '../../core/model/apps/modes';
+import { modesForApiCallers, nameModes } from '../../core/model/apps/modes';
 import { formatMb, joinNames } from '../../core/model/format';
 import { describeIncident } from '../../core/model/apps/health';
 import { internalAddress } from '../../core/model/cluster/names';
@@ -73,7 +73,7 @@ export function listApps(state: State, live: readonly App[], { json }: RequestOf
     scale: app.scale,
     addresses: addressesOf(state, app.name),
     warnings: listWarnings(app).length,
-    modes: modesForPrograms(app.modes),
+    modes: modesForApiCallers(app.modes),
     ...showDomains(app).json,
   }));
   if (json) return asJson(apps);
@@ -111,7 +111,7 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     ...domains.json,
     release: release === undefined ? null : releaseOf(release),
     changeInProgress: app.busyWith ?? null,
-    modes: modesForPrograms(app.modes),
+    modes: modesForApiCallers(app.modes),
     scale: app.scale,
     memoryMb: app.memoryMb ?? null,
     processes: app.processes.map(({ node, ...process }) => ({ ...process, node: hostnameOf(node) })),

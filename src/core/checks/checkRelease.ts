@@ -1,4 +1,4 @@
-import { LOOK_MS, withoutDismissed, type AppWarning } from '../model/apps/checks';
+import { APP_CHECK_MS, withoutDismissed, type AppWarning } from '../model/apps/checks';
 import type { DeployContext } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
 
@@ -6,8 +6,8 @@ import type { PlatformRun } from '../ports/platform';
 export async function checkRelease(run: PlatformRun, app: string, context: DeployContext): Promise<AppWarning[]> {
   const { checks } = run.platform;
   if (checks === undefined) return [];
-  const limit = run.provider.clock.deadline(LOOK_MS, run.signal);
-  const found = await checks.look({ ...run, signal: limit.signal }, app).catch(() => []);
+  const limit = run.provider.clock.deadline(APP_CHECK_MS, run.signal);
+  const found = await checks.check({ ...run, signal: limit.signal }, app).catch(() => []);
   limit.dispose();
   const warnings = withoutDismissed(found);
   for (const { text } of warnings) context.write(`Warning: ${text}\n`);

@@ -9,10 +9,10 @@ import type { DeployCaller, DeployDisplay } from './flow/shared/caller';
 import { deploy } from './flow/deploy';
 import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
-import { findStoreRefusal, programQuestions } from './flow/programQuestions';
+import { findStoreRefusal, apiCallerQuestions } from './flow/apiCallerQuestions';
 import { findSource } from './flow/shared/findSource';
 import { withSqlSteps } from './flow/shared/sqlFiles';
-import { describeDraftForProgram } from './flow/draft/forProgram';
+import { describeDraftForApiCaller } from './flow/draft/forApiCaller';
 import { readingOnce } from './flow/readOnce';
 import { readDrafts, readDraftWarnings } from './flow/draft/readDrafts';
 import { readEnvValues } from './env/envValues';
@@ -21,7 +21,7 @@ import type { WindowsScripts } from '../model/deploys/deployFailure';
 import { APP_FILE } from '../model/apps/appFile';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import { editAppFile, type KeyEdit } from './file/edit';
-import { describeFileForProgram } from './file/forProgram';
+import { describeFileForApiCaller } from './file/forApiCaller';
 import { chooseAppOfFile } from './flow/draft/appOfFile';
 import { draftOfRunning } from './flow/draft/draftOfRunning';
 import { describeCodeOnly } from './flow/code/codeOnly';
@@ -59,7 +59,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         step: (_title, work) => work(context),
         rollout: (_deployment, work) => work(context),
       };
-      const flow = flowOf({ display, questions: programQuestions(areas.databases, display) });
+      const flow = flowOf({ display, questions: apiCallerQuestions(areas.databases, display) });
       const [deployed] = await deploy(flow, {
         isWholeFolder: false,
         cluster: parts.snapshotOf(clusterId),
@@ -71,14 +71,14 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
     },
     /** The plan that `run` would begin with. It changes nothing. */
     readPlan: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
-      describeDraftForProgram(flowOf(caller), request),
+      describeDraftForApiCaller(flowOf(caller), request),
     /** What the folder's deis.jsonc would change. Undefined: it has none. It changes nothing. */
     async readFile(request: FolderRequest & { readonly app: string }, caller: DeployCaller) {
       const flow = flowOf(caller);
       const declared = await findFile(flow, request, request.app);
       const compared = declared && (await compareFile(flow, request, declared));
       if (compared === undefined) return undefined;
-      const plan = describeFileForProgram(
+      const plan = describeFileForApiCaller(
         compared.proposal,
         compared.apps.map((each) => each.declared.name),
         await readWarnings(tools.folders, compared),

@@ -36,18 +36,18 @@ export class ReservedIpMove {
     this.#report = { address: ip.address, by, from, to: null, seconds: null };
     if (by === 'cluster') return;
     const startedAt = await readExactTime(run.provider.clock, run.signal);
-    await this.#look((await moveAway(run, from, off)) ?? startedAt);
+    await this.#check((await moveAway(run, from, off)) ?? startedAt);
   }
 
   async afterPowerOff(offAt: number): Promise<void> {
     const { clock } = this.run.provider;
     while (this.#report?.by === 'cluster' && this.#report.to === null && clock.now() - offAt < MAX_WAIT_MS) {
-      await this.#look(offAt).catch(() => undefined); // The API may answer the next time.
+      await this.#check(offAt).catch(() => undefined); // The API may answer the next time.
       await clock.sleep(POLL_MS, this.run.signal);
     }
   }
 
-  async #look(since: number): Promise<void> {
+  async #check(since: number): Promise<void> {
     const { run, off } = this;
     const ip = await readReservedIp(run);
     const to = holderOf(run, ip)?.name;

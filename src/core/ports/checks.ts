@@ -13,7 +13,7 @@ export interface DataReceiver {
 /** The platform looks at what running apps do. `App` has the warnings. */
 export interface AppChecks {
   /** Looks at a release that has just begun to run. */
-  look(run: Run, app: string): Promise<readonly AppWarning[]>;
+  check(run: Run, app: string): Promise<readonly AppWarning[]>;
   /** Reads the databases and uploads that the processes have written to their own disks. */
   readData(run: Run, app: string, receiver: DataReceiver): Promise<void>;
 }

@@ -20,7 +20,7 @@ export interface Arrival {
 }
 
 /** One read through one node. */
-export interface Look<Seen> {
+export interface UnitReading<Seen> {
   readonly spec: ClusterSpec;
   readonly node: Pick<NodeSnapshot, 'instanceId' | 'machineId'>;
   readonly connection: NodeConnection;
@@ -78,9 +78,9 @@ export interface UnitWatch<Seen extends UnitsSeen = UnitsSeen> {
   /** The reverse of `schema`, if the stored form differs. */
   toStored?(seen: Seen): unknown;
   /** Called for one node with quorum. If it rejects, it is called for the next one. */
-  readCluster(look: Look<Seen>): Promise<void>;
+  readCluster(reading: UnitReading<Seen>): Promise<void>;
   /** Called for every node that answers. */
-  readNode(look: Look<Seen>): Promise<void>;
+  readNode(reading: UnitReading<Seen>): Promise<void>;
   /** Since when a unit runs on the node, by the node's clock. */
   readStart?(node: NodeConnection, unit: string, signal: AbortSignal): Promise<number | undefined>;
   /** A pure function. */

@@ -38,7 +38,7 @@ export class ReservedIpKeeper implements Disposable {
       time,
       intervalMs: INTERVAL_MS,
       markOf: (cluster) => this.#markOf(cluster),
-      read: ({ id }, signal) => this.#look(id, signal),
+      read: ({ id }, signal) => this.#check(id, signal),
       forget: (id) => this.#failures.delete(id),
     });
     this.#subscription = parts.deps.observer.onDidChange(() => this.#follow());
@@ -79,7 +79,7 @@ export class ReservedIpKeeper implements Disposable {
     if (await moveIfLost(run, ip)) void this.parts.deps.observer.refresh(run.clusterId).catch(() => undefined);
   }
 
-  async #look(clusterId: string, lifetime: AbortSignal): Promise<void> {
+  async #check(clusterId: string, lifetime: AbortSignal): Promise<void> {
     const { deps, operations, runner } = this.parts;
     try {
       await operations.beside(clusterId, lifetime, async (signal) => {

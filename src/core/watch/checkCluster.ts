@@ -2,7 +2,7 @@ import { hasWholeSwap, type ClusterNode } from '../model/cluster/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
 import { memberOf } from '../model/quorum';
 import type { NodeConnection } from '../ports/nodeConnection';
-import type { Look, UnitsSeen } from '../ports/units';
+import type { UnitReading, UnitsSeen } from '../ports/units';
 import { connectionFor } from '../ssh/nodes';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import { createFirstAnswer, type FirstAnswer } from './firstAnswer';
@@ -131,7 +131,7 @@ async function checkNode(check: NodesCheck, node: ClusterNode, onVote: OnVote): 
     await Promise.all([
       onVote(answering, vote),
       tryToRead(check, `memory and disk of ${node.name}`, () => checkVitals(check, answering)),
-      tryToRead(check, `the units of ${node.name}`, () => cluster.platform.watch.readNode(lookAt(check, answering))),
+      tryToRead(check, `the units of ${node.name}`, () => cluster.platform.watch.readNode(readingOf(check, answering))),
     ]);
     check.onAnswer(time.now() - startedAt);
   } catch (error) {
@@ -166,10 +166,10 @@ const checkDomain = (check: Check, { connection }: Answering): Promise<void> =>
     check.update((seen) => ({ ...without(seen, 'domain'), ...(domain ? { domain } : {}) }));
   });
 
-function lookAt(check: Check, { node, connection }: Answering): Look<UnitsSeen> {
+function readingOf(check: Check, { node, connection }: Answering): UnitReading<UnitsSeen> {
   const { cluster, signal } = check;
   const { nodes, units: before } = check.seen();
-  const update: Look<UnitsSeen>['update'] = (change) =>
+  const update: UnitReading<UnitsSeen>['update'] = (change) =>
     check.update((seen) => {
       const away = Object.values(seen.nodes).flatMap((each) => (each.isAnswering ? [] : (each.machineId ?? [])));
       const units = change(seen.units, { at: check.time.now(), on: check.provider.clock.now(), away });
@@ -184,7 +184,7 @@ async function checkUnits(check: NodesCheck, answering: Answering): Promise<void
     if (isNewest()) check.update((seen) => ({ ...change(seen), unitsAt: check.time.now(), missedLooks: 0 }));
   };
   await withDeadline(check, UNITS_MS, (signal) =>
-    check.cluster.platform.watch.readCluster(lookAt({ ...check, update, signal }, answering)),
+    check.cluster.platform.watch.readCluster(readingOf({ ...check, update, signal }, answering)),
   );
 }
 

@@ -50,7 +50,7 @@ export function hidePrivate(sheet: Sheet, clone: Sheet | undefined): void {
     );
   if (sheet.set.health !== undefined && sheet.set.health !== clone?.set.health) {
     sheet.leaveOut('', `The health path of "${sheet.key}", because it comes from a file that git ignores`, {
-      isForPrograms: true,
+      isForApiCallers: true,
     });
     sheet.set.health = clone?.set.health;
     sheet.reasons.delete('health');

@@ -21,8 +21,8 @@ export class Remarks {
     this.warnings.push({ text, source });
   }
 
-  leaveOut(source: string, text: string, { isForPrograms = false } = {}): void {
-    this.leftOut.push({ text, source, isForPrograms });
+  leaveOut(source: string, text: string, { isForApiCallers = false } = {}): void {
+    this.leftOut.push({ text, source, isForApiCallers });
   }
 }
 

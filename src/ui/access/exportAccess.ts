@@ -12,7 +12,7 @@ import { isPublic, isOnComputer, isOnServers } from '../../core/model/machines/p
 
 /** Saves a file that gives another computer full access to the cluster. */
 export const exportAccess: Command = async ({ operator, log }, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     call.args.allow('cluster', 'file', 'passphrase');
   }
   const found = await resolveTarget(operator, call, {
@@ -25,7 +25,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   }
   const { id, name } = found.cluster;
   const { access, keys, production } = await operator.get();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const file = vscode.Uri.file(call.args.absolutePath('file'));
     await saveText(file, await access.export(id, call.args.secret('passphrase')));
     await production.noteAccess(id);

@@ -15,7 +15,7 @@ import { askPassphrase } from '../askPassphrase';
 /** Gives this computer access to a cluster from another one, with a file from Export Access. */
 export const importAccess: Command = async (services, call) => {
   const { access, keys } = await services.operator.get();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const { args } = call;
     const file = vscode.Uri.file(args.allow('file', 'passphrase', 'name').absolutePath('file'));
     const passphrase = args.secret('passphrase');

@@ -20,7 +20,7 @@ export const revokeAccess = clusterCommand(
   async ({ core, cluster }, call, { log }) => {
     const { id, name } = cluster;
     const { keys } = core;
-    let wanted = call.by === 'program' ? call.args.string('key') : undefined;
+    let wanted = call.by === 'apiCaller' ? call.args.string('key') : undefined;
     if (call.by === 'user') {
       const all = await withProgress('Reading the keys', ({ signal }) => keys.list(id, signal));
       if (all.length === 0) throw invalidInput(NO_KEYS);
@@ -31,7 +31,7 @@ export const revokeAccess = clusterCommand(
     }
     const result = await withProgress('Revoking the key', (context) => keys.revoke(id, wanted ?? '', context));
     log.info(`Revoked a key of ${id}`);
-    if (call.by === 'program') return result;
+    if (call.by === 'apiCaller') return result;
     const { down, late } = result;
     const later =
       down.length === 0 ? '' : ` ${joinNames(down)} did not answer, and will remove it after rejoining the cluster.`;

@@ -16,7 +16,7 @@ export async function chooseVendor(
   ...allowed: string[]
 ): Promise<AtProvider | undefined> {
   const vendors = providersWithToken();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     call.args.allow(...allowed, ...(vendors.length > 1 ? ['provider'] : []));
     return { provider: call.args.oneOf('provider', vendors, DEFAULT_VENDOR) };
   }

@@ -27,7 +27,7 @@ export const clearToken: Command = async (services, call) => {
     return;
   }
   const billed = await findBilled(services, vendor, token);
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     if (billed === undefined || billed.clusters.length > 0) {
       call.args.confirmed(`${describe(billed, vendor)} Removing the token`);
     }

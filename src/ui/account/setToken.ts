@@ -35,7 +35,7 @@ export const setToken: Command = async ({ operator, secrets, log }, call) => {
   const vendor = await chooseVendor(call, 'token');
   if (vendor === undefined) return;
   const key = tokenSecret(vendor.provider);
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const parsed = parseToken(call.args.secret('token'));
     if ('problem' in parsed) throw invalidInput(parsed.problem);
     const { token } = parsed;

@@ -11,7 +11,7 @@ import { withRunningPlatform } from './withPlatform';
 
 /** Adds a colleague, who can then deploy apps. A program gets what the colleague needs to log in. */
 export const addUser: Command = async ({ operator }, call) => {
-  const given = call.by === 'program' ? readRequest(call.args) : undefined;
+  const given = call.by === 'apiCaller' ? readRequest(call.args) : undefined;
   const question = 'Which platform do you want to add a user to?';
   const found = await resolveTarget(operator, call, withRunningPlatform(question));
   if (found === undefined) return undefined;
@@ -23,7 +23,7 @@ export const addUser: Command = async ({ operator }, call) => {
   const invitation = await withProgress(`Adding "${request.username}" to ${name}`, (context) =>
     admin.addUser(id, request, context),
   );
-  if (call.by === 'program') return invitation;
+  if (call.by === 'apiCaller') return invitation;
   await offerLogin(name, invitation);
   return undefined;
 };

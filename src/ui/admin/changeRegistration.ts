@@ -17,7 +17,7 @@ const LABELS: Record<RegistrationMode, { readonly label: string; readonly detail
 /** Chooses who can create accounts on the platform. */
 export const changeRegistration: Command = async ({ operator }, call) => {
   const given =
-    call.by === 'program'
+    call.by === 'apiCaller'
       ? call.args.allow('cluster', 'mode').oneOf('mode', REGISTRATION_MODES, 'admin_only')
       : undefined;
   const question = "Which platform's registration do you want to change?";

@@ -14,7 +14,7 @@ import type { ProviderName } from '../../core/model/machines/providers';
 
 /** Changes domain and SSH key of the platform. The current values are preselected. */
 export const configurePlatform: Command = async ({ operator }, call) => {
-  const read = call.by === 'program' ? await readChanges(call.args) : undefined;
+  const read = call.by === 'apiCaller' ? await readChanges(call.args) : undefined;
   const question = "Which cluster's platform do you want to configure?";
   const found = await resolveTarget(operator, call, { question, cluster: canBeChanged });
   if (found === undefined) return;

@@ -9,7 +9,7 @@ export const copyPassword = clusterCommand(
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
     const login = await core.admin.readAccount(id);
-    if (call.by === 'program') return login;
+    if (call.by === 'apiCaller') return login;
     await vscode.env.clipboard.writeText(login.password);
     void showInfo(`Copied the password of "${login.username}", the administrator of ${name}.`);
     return undefined;

@@ -10,7 +10,7 @@ import { withRunningPlatform } from './withPlatform';
 /** Stores the login of an existing administrator, after the controller has accepted it. */
 export const logIn: Command = async ({ operator }, call) => {
   const given =
-    call.by === 'program'
+    call.by === 'apiCaller'
       ? {
           username: call.args.allow('cluster', 'username', 'password').string('username'),
           password: call.args.secret('password'),

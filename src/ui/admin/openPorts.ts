@@ -37,7 +37,7 @@ export const openPorts = clusterCommand(
     if (dns.lastCheck(id)?.state === 'failed') void dns.check(id).catch(() => undefined); // The tree shows its result.
     const registration = areOpen || !hasAbility(cluster, 'users') ? '' : ' Registration is closed.';
     const result = `Ports ${portsOf(cluster)} of ${name} are ${areOpen ? 'already ' : ''}open.${registration}`;
-    if (call.by === 'program' || cluster.guideSteps === undefined) tell(call, result);
+    if (call.by === 'apiCaller' || cluster.guideSteps === undefined) tell(call, result);
     else if (await admin.readAccount(id).catch(ignoring('loginRejected'))) void offerDeploy(id, result);
     else void offerLogIn(id, result);
   },

@@ -68,7 +68,7 @@ const TEXTS: Record<Verb, Texts> = {
 export function platformCommand(verb: Verb): Command {
   const texts = TEXTS[verb];
   return async ({ operator }, call) => {
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       call.args.allow('cluster', 'confirmed');
     }
     const found = await resolveTarget(operator, call, {
@@ -81,7 +81,7 @@ export function platformCommand(verb: Verb): Command {
     const core = await operator.get();
     const run = (): Promise<void> =>
       withProgress(`${texts.progress} of ${name}`, (context) => core.installation.run(id, verb, context), verb);
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       await run();
       return;
     }

@@ -78,7 +78,7 @@ const setUp = clusterCommand(
   { ...CLUSTERS, allow: ['url', 'format', 'heartbeatUrl'] },
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
-    const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
+    const settings = call.by === 'apiCaller' ? readSettings(call.args) : await askForSettings(cluster);
     if (settings === undefined) return;
     await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.setUp(id, settings, context));
     tell(call, `Alerts are on for ${name}. A test was sent.`);

@@ -47,7 +47,7 @@ export const appSettings = appCommand(
       typeof domain === 'string'
         ? await followDomain(services, call, found.cluster, { app: found.app, kind: 'primary', domain })
         : undefined;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const changes = readChanges(call.args);
       const callers = readCallersArgument(found, call.args);
       // First, so that an app which this call makes public has its password by then.

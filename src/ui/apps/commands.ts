@@ -41,7 +41,7 @@ const stopReleaseCommand = appCommand(
       core.ask(cluster.id, 'databases', 'stopReleaseCommand', { app }, context),
     );
     tell(call, wasRunning ? `The release command of ${app} is stopped.` : `No release command of ${app} is running.`);
-    return call.by === 'program' ? { wasRunning } : undefined;
+    return call.by === 'apiCaller' ? { wasRunning } : undefined;
   },
 );
 
@@ -79,17 +79,17 @@ export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an
 
 /** Creates an app without a release. Resolves with its name for a program. */
 const createApp: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'app');
   const cluster = await findPlatform(services, call, 'On which cluster do you want to create the app?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
   const rules = core.apps.rulesOf(cluster.id);
   const name =
-    call.by === 'program' ? (call.args.has('app') ? call.args.string('app') : undefined) : await askForName(rules);
+    call.by === 'apiCaller' ? (call.args.has('app') ? call.args.string('app') : undefined) : await askForName(rules);
   if (call.by === 'user' && name === undefined) return undefined;
   const title = name === undefined ? 'Creating an app' : `Creating ${name}`;
   const { id } = await withProgress(title, (context) => core.apps.create(cluster.id, name, context));
-  if (call.by === 'program') return id;
+  if (call.by === 'apiCaller') return id;
   void offerDeploy(`Created ${id}. It has no address until you deploy it.`, appTarget(cluster, { name: id }));
   return undefined;
 };

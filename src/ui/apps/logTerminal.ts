@@ -80,7 +80,7 @@ export class LogTerminal extends BaseTerminal implements vscode.Pseudoterminal {
 export const showLogs = appCommand(
   { verb: 'show the logs of', allow: ['lines'] },
   async ({ core: operator, cluster, app }, call, services) => {
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const lines = call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES });
       return await operator.apps.readLogs(cluster.id, app, lines, new AbortController().signal);
     }

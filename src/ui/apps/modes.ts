@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { MODE_LIMITS } from '../../core/defaults/modes';
 import { setModes } from '../../core/apps/setModes';
 import {
-  modesForPrograms,
+  modesForApiCallers,
   openPathsProblem,
   PAGE_TOO_LARGE,
   type AppModes,
@@ -50,7 +50,7 @@ export const readModeChanges = (args: Arguments): ModeChanges => ({
 export const reportModes = (modes: AppModes | undefined, { password, links }: ChangedModes) =>
   modes && {
     modes: {
-      ...modesForPrograms(modes),
+      ...modesForApiCallers(modes),
       ...(password !== undefined && { newPassword: password }),
       ...(links.length > 0 && { ownerLinks: links.map(({ url }) => url) }),
     },

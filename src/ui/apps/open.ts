@@ -25,7 +25,7 @@ export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, asyn
   const url = await withProgress(`Looking for the address of ${app}`, ({ signal }) => findUrl(services, found, signal));
   if (url === undefined) {
     const message = `Port 80 of ${cluster.name} is closed, so browsers can't reach ${app}.`;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       throw new ClusterError(`${message} Run Open Router Ports.`, { code: 'sshUnreachable', remedy: 'refresh' });
     }
     void offerOpenPorts(message, cluster.id);
@@ -35,7 +35,7 @@ export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, asyn
     const path = (call.by === 'user' ? call.target?.app?.path : undefined) ?? '/';
     await vscode.env.openExternal(vscode.Uri.parse((await chooseForBrowser(services, found, url)) + path.slice(1)));
   }
-  return call.by === 'program' ? url : undefined;
+  return call.by === 'apiCaller' ? url : undefined;
 });
 
 /** A program gets the lasting address, but on this computer a browser may need another. A relay has neither that name nor HTTPS. */

@@ -12,9 +12,9 @@ export const runInApp = appCommand(
   { verb: 'run a command in', allow: ['command'] },
   async ({ core, cluster, app }, call) => {
     const command =
-      call.by === 'program' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
+      call.by === 'apiCaller' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
     if (command === undefined) return undefined;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       return await withProgress(`Running a command in ${app} on ${cluster.name}`, (context) =>
         core.apps.run(cluster.id, app, command, context),
       );

@@ -12,7 +12,7 @@ import { withConsent } from '../calls/consent';
 
 /** Changes the number of processes of one type, or of several for a program. */
 export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, async (found, call) => {
-  const processes = call.by === 'program' ? readProcesses(call.args) : await askForProcesses(found, call.target);
+  const processes = call.by === 'apiCaller' ? readProcesses(call.args) : await askForProcesses(found, call.target);
   if (processes === undefined) return undefined;
   const erased = await withConsent(call, found, `Scaling ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.scale(found.cluster.id, found.app, processes, context),

@@ -18,7 +18,7 @@ export const setConfig: Command = async (services, call) => {
     if (confirmed !== undefined) await changeValues(call, confirmed.found, confirmed.values);
     return undefined;
   }
-  const given = call.by === 'program' ? readValues(call.args) : undefined;
+  const given = call.by === 'apiCaller' ? readValues(call.args) : undefined;
   const found = await findApp(services, call, 'configure');
   if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;

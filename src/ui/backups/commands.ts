@@ -88,14 +88,14 @@ async function describeFolderKeys(core: Operator, { id, backups }: ClusterSnapsh
 const setUp = clusterCommand(
   { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'confirmed'] },
   async ({ core, cluster }, call) => {
-    const bucket = call.by === 'program' ? readBucket(call.args) : await askForSettings(core, cluster);
+    const bucket = call.by === 'apiCaller' ? readBucket(call.args) : await askForSettings(core, cluster);
     if (bucket === undefined) return;
     await withProgress(`Taking the first backup of ${cluster.name}`, (context) =>
       core.backups.setUp(cluster.id, bucket, context),
     );
     const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
     const done = `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`;
-    if (call.by === 'program') return;
+    if (call.by === 'apiCaller') return;
     const folders = await describeFolderKeys(core, cluster);
     // Without a button, VS Code shows only the first words.
     void (folders === '' ? showInfo : showWarning)(done + folders, 'OK');
@@ -166,9 +166,9 @@ async function saveDump(core: Operator, id: string, source: string | StoredBacku
 }
 
 const list = clusterCommand({ ...CLUSTERS, allow: BUCKET_ARGUMENTS }, async ({ core, cluster: { id, name } }, call) => {
-  const bucket = call.by === 'program' ? readOptionalBucket(call.args) : undefined;
+  const bucket = call.by === 'apiCaller' ? readOptionalBucket(call.args) : undefined;
   const backups = await withProgress('Reading the backups', (context) => core.backups.list(id, context, bucket));
-  if (call.by === 'program') return backups;
+  if (call.by === 'apiCaller') return backups;
   const chosen = await chooseBackup(backups, `Backups in the bucket of ${name}: choose one to download it`);
   const file = chosen && (await askForFile(chosen.app, chosen.takenAt));
   if (chosen !== undefined && file !== undefined)
@@ -183,7 +183,7 @@ const copyPassphrase = clusterCommand(CLUSTERS, async ({ core, cluster: { id, na
       `Neither ${name} nor this computer tells a backup passphrase. Run Export Access on the computer that set up the backups, and Import Access here.`,
     );
   const { passphrase, isConfirmed, hasChanged } = found;
-  if (call.by === 'program') return { passphrase, isConfirmed };
+  if (call.by === 'apiCaller') return { passphrase, isConfirmed };
   await vscode.env.clipboard.writeText(passphrase);
   const notes = [
     ...(hasChanged ? ['Another computer has changed it, so save it in addition to the one that you have.'] : []),
@@ -197,7 +197,7 @@ const copyPassphrase = clusterCommand(CLUSTERS, async ({ core, cluster: { id, na
 const downloadStored = clusterCommand(
   { ...CLUSTERS, allow: ['app', 'file', 'backup', ...BUCKET_ARGUMENTS] },
   async ({ core, cluster: { id } }, call) => {
-    if (call.by !== 'program') return undefined;
+    if (call.by !== 'apiCaller') return undefined;
     const { args } = call;
     const app = args.has('app') ? args.string('app') : undefined;
     const source = { id: args.string('backup'), app, bucket: readOptionalBucket(args) };
@@ -206,12 +206,12 @@ const downloadStored = clusterCommand(
 );
 
 const downloadNew = databaseCommand({ verb: 'download', allow: ['file'] }, async ({ core, cluster, app }, call) => {
-  const file = call.by === 'program' ? call.args.absolutePath('file') : await askForFile(app, Date.now());
+  const file = call.by === 'apiCaller' ? call.args.absolutePath('file') : await askForFile(app, Date.now());
   return file === undefined ? undefined : await saveDump(core, cluster.id, app, file, call);
 });
 
 const download: Command = (services, call) =>
-  (call.by === 'program' && call.args.has('backup') ? downloadStored : downloadNew)(services, call);
+  (call.by === 'apiCaller' && call.args.has('backup') ? downloadStored : downloadNew)(services, call);
 
 export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.setUpBackups': setUp,

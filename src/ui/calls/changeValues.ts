@@ -30,7 +30,7 @@ export async function changeValues(
     }),
   );
   const warning = [erased?.warning, problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
-  if (call.by === 'program') return warning === '' ? undefined : { warning };
+  if (call.by === 'apiCaller') return warning === '' ? undefined : { warning };
   const changed = `Changed ${names} in ${found.app}.`;
   // Without a button, VS Code shows only the first words of the warning.
   if (warning === '') void showInfo(changed);

@@ -66,7 +66,7 @@ export class ClusterPanels {
   ) {}
 
   readonly open: Command = async (services, call) => {
-    if (call.by === 'program') call.args.allow('cluster');
+    if (call.by === 'apiCaller') call.args.allow('cluster');
     const app = call.by === 'user' ? call.target?.app?.name : undefined;
     const found = await resolveTarget(services.operator, call, { question: 'Which cluster do you want to see?' });
     if (found === undefined) return;

@@ -35,7 +35,7 @@ export async function findApp(services: Services, call: Call, verb: string): Pro
   const cluster = await findPlatform(services, call, `Which cluster's app do you want to ${verb}?`);
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
-  if (call.by === 'program') return { core, cluster, app: call.args.string('app') };
+  if (call.by === 'apiCaller') return { core, cluster, app: call.args.string('app') };
   const given = call.target?.app?.name;
   if (given !== undefined) return { core, cluster, app: given };
   const apps = await listApps(core, cluster);

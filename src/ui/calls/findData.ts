@@ -20,7 +20,7 @@ const commandOn = (kind: Kind) =>
     const { cluster } = (await resolveTarget(operator, call, { question, ...kind.clusters })) ?? {};
     if (cluster === undefined) return undefined;
     const core = await operator.get();
-    if (call.by === 'program') return { core, cluster, app: call.args.string('app') };
+    if (call.by === 'apiCaller') return { core, cluster, app: call.args.string('app') };
     if (call.target?.app !== undefined) return { core, cluster, app: call.target.app.name };
     const apps = (await kind.list(core, cluster))?.map(({ app }) => app) ?? [];
     if (apps.length === 0) void showInfo(kind.clusters.none);

@@ -27,7 +27,7 @@ function frame<Found>(
 ): Command {
   const names = [...new Set([...targets, ...allow, ...(confirms === undefined ? [] : ['confirmed'])])];
   return async (services, call) => {
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       call.args.allow(...names);
       if (confirms !== undefined) call.args.confirmed(confirms);
     }

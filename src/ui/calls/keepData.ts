@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import { withoutDismissed } from '../../core/model/apps/checks';
 import { hasAbility } from '../../core/model/cluster/abilities';
-import { describeDataOnNodes, requireOrderOnNodes } from '../../core/model/cluster/diskLoss';
+import { describeDataOnNodes, requireConsentOnNodes } from '../../core/model/cluster/diskLoss';
 import { ClusterError } from '../../core/model/errors';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
@@ -74,5 +74,5 @@ export async function guardNodes(
   if (call.by === 'user' || !hasAbility(cluster, 'checks')) return undefined;
   const [warnings] = await Promise.all([readWarnings({ core, cluster }), core.refresh(cluster.id)]);
   const current = core.snapshots().find(({ id }) => id === cluster.id) ?? cluster;
-  return requireOrderOnNodes(adding(current, warnings), node, call.args.consent().lifted.includes('erasesFiles'));
+  return requireConsentOnNodes(adding(current, warnings), node, call.args.consent().lifted.includes('erasesFiles'));
 }

@@ -14,7 +14,7 @@ export const isPoweredOn = ({ state }: NodeSnapshot): boolean =>
 
 /** An error offers Power On with the node of the failed command. If that node is not off, the user chooses one that is. A click on a row stays with its node. */
 export function dropRunningNode(operator: LazyOperator, call: Call): void {
-  if (call.by === 'program' || call.target === undefined || call.isOfRow === true) return;
+  if (call.by === 'apiCaller' || call.target === undefined || call.isOfRow === true) return;
   const { clusterId, nodeName = '', instanceId } = call.target;
   const cluster = operator.find(clusterId);
   const node = cluster && findNamed(cluster, nodeName, instanceId);

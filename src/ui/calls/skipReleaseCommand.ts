@@ -18,13 +18,13 @@ export async function offeringToSkip<T>(
   app: string,
   change: (options?: ReleaseOptions) => Promise<T>,
 ): Promise<T> {
-  if (call.by === 'program' && call.args.boolean(SKIP_ARGUMENT, false))
+  if (call.by === 'apiCaller' && call.args.boolean(SKIP_ARGUMENT, false))
     return await change({ skipReleaseCommand: true });
   try {
     return await change();
   } catch (error) {
     if (!failedInReleaseCommand(error)) throw error;
-    if (call.by === 'program')
+    if (call.by === 'apiCaller')
       throw Object.assign(error, { message: `${error.message} To go on without it, pass "${SKIP_ARGUMENT}": true.` });
     if (!(await confirmSkip(app, error.message))) throw error;
     return await change({ skipReleaseCommand: true });

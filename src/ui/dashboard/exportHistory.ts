@@ -19,10 +19,10 @@ export const exportHistory = clusterCommand(
       void showInfo(`${name} has no history yet. The first values appear within a minute while the dashboard is open.`);
       return;
     }
-    const file = call.by === 'program' ? vscode.Uri.file(call.args.absolutePath('file')) : await askWhere(id);
+    const file = call.by === 'apiCaller' ? vscode.Uri.file(call.args.absolutePath('file')) : await askWhere(id);
     if (file === undefined) return;
     await saveText(file, toCsv(samples));
-    if (call.by === 'program') return;
+    if (call.by === 'apiCaller') return;
     const button = 'Open File';
     const message = `History of ${name} saved to ${file.fsPath}.`;
     void showInfo(message, button).then(async (chosen) => {

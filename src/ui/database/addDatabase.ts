@@ -22,7 +22,7 @@ export const addDatabase = appCommand(
   { verb: 'add a database to', allow: ['name', 'names', 'inherit', 'replace', 'confirmed'] },
   async (chosen, call, services) => {
     const { core, cluster } = chosen;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const { args } = call;
       const options = {
         inherit: args.boolean('inherit', false),

@@ -16,7 +16,7 @@ import { MAX_PORT } from '../../core/model/network';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
 const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core, cluster, app }, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const sql = call.args.string('sql');
     return await withProgress(`Running SQL in the database of ${app}`, (context) =>
       core.databases.runPsql(cluster.id, app, sql, context),
@@ -31,13 +31,13 @@ const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core
 
 const connect = databaseCommand({ verb: 'connect to', allow: ['port'] }, async ({ core, cluster, app }, call) => {
   const wanted =
-    call.by === 'program' && call.args.has('port')
+    call.by === 'apiCaller' && call.args.has('port')
       ? call.args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 })
       : undefined;
   const { url, port } = await withProgress(`Connecting to the database of ${app}`, ({ signal }) =>
     core.databases.connect(cluster.id, app, signal, wanted),
   );
-  if (call.by === 'program') return { url, port };
+  if (call.by === 'apiCaller') return { url, port };
   const remote =
     vscode.env.remoteName === undefined
       ? ''
@@ -81,10 +81,10 @@ async function askForScheme({ cluster, app }: FoundApp): Promise<UrlScheme | und
 
 const setScheme = databaseCommand({ verb: 'change the URL of', allow: ['scheme'] }, async (found, call) => {
   const { core, cluster, app } = found;
-  if (call.by === 'program' && !call.args.has('scheme'))
+  if (call.by === 'apiCaller' && !call.args.has('scheme'))
     throw invalidInput(`"scheme" must be one of ${URL_SCHEMES.join(', ')}, but is missing.`);
   const scheme =
-    call.by === 'program' ? call.args.oneOf('scheme', URL_SCHEMES, 'postgresql') : await askForScheme(found);
+    call.by === 'apiCaller' ? call.args.oneOf('scheme', URL_SCHEMES, 'postgresql') : await askForScheme(found);
   if (scheme === undefined) return undefined;
   const erased = await withConsent(call, found, `Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
     core.databases.setUrlScheme(cluster.id, app, scheme, context),

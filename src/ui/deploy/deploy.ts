@@ -6,14 +6,14 @@ import { lastDeploys } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { askForRequest } from './askForRequest';
-import { deployForProgram } from './forProgram';
+import { deployForApiCaller } from './forApiCaller';
 import { deployAgain, deployForUser } from './forUser';
 import type { UnfinishedDeploy } from './unfinishedDeploys';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
   async (services, call) => {
-    if (call.by === 'program') return await deployForProgram(services, call);
+    if (call.by === 'apiCaller') return await deployForApiCaller(services, call);
     const started = await askForRequest(services, call, options);
     if (started !== undefined) await deployForUser(services, started, (target) => (call.target = target));
     return undefined;

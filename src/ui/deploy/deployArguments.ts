@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as v from 'valibot';
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
-import { SQL_ORDERS, type SqlOrder } from '../../core/model/deploys/tables';
+import { SQL_CHOICES, type SqlChoice } from '../../core/model/deploys/tables';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import type { Services } from '../calls/services';
@@ -106,8 +106,8 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   };
 }
 
-export const readSqlOrder = (args: Arguments): SqlOrder | undefined =>
-  args.has('sql') ? args.oneOf('sql', SQL_ORDERS, 'skip') : undefined;
+export const readSqlChoice = (args: Arguments): SqlChoice | undefined =>
+  args.has('sql') ? args.oneOf('sql', SQL_CHOICES, 'skip') : undefined;
 
 /** A repository may name programs that git runs. @throws ClusterError invalidInput */
 export function requireTrust(): void {

@@ -1,4 +1,4 @@
-import { nodeMbOf } from '../../core/deploy/file/forProgram';
+import { nodeMbOf } from '../../core/deploy/file/forApiCaller';
 import type { ProposedDraft } from '../../core/deploy/flow/shared/deployment';
 import type { Note } from '../../core/deploy/project/frameworks/framework';
 import { APP_FILE } from '../../core/model/apps/appFile';

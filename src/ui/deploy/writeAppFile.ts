@@ -10,7 +10,7 @@ import type { Command, Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { saveEditors, showLine } from '../localFiles';
 import { TextDocuments } from '../textDocuments';
-import { callerOf } from './forProgram';
+import { callerOf } from './forApiCaller';
 import { stagingQuestions } from './offerStaging';
 
 /** Created with the first comparison. */
@@ -28,13 +28,13 @@ async function findFolder(services: Services, { cluster, app }: FoundApp): Promi
 }
 
 export const writeAppFile: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'folder');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'app', 'folder');
   const found = await findApp(services, call, `write ${APP_FILE} for`);
   if (found === undefined) return undefined;
   const { core, cluster, app } = found;
   if (!hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so its apps have no ${APP_FILE}.`);
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const given = call.args.absolutePath('folder');
     const { folder, text, isWritten, warning } = await core.deploys.writeAppFile(
       cluster,

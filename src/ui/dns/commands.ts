@@ -16,7 +16,7 @@ const hasNodes = (cluster: ClusterSnapshot): boolean =>
 const NONE = 'There is no cluster with nodes yet.';
 
 async function findCluster({ operator }: Services, call: Call, question: string): Promise<ClusterSnapshot | undefined> {
-  if (call.by === 'program') call.args.allow('cluster');
+  if (call.by === 'apiCaller') call.args.allow('cluster');
   return (await resolveTarget(operator, call, { question, cluster: hasNodes, none: NONE }))?.cluster;
 }
 
@@ -28,7 +28,7 @@ const checkDns: Command = async (services, call) => {
   const report = await withProgress(`Checking the DNS names of ${cluster.name}`, ({ signal }) =>
     core.dns.check(cluster.id, signal),
   );
-  if (call.by === 'program') return report;
+  if (call.by === 'apiCaller') return report;
   void showReport(services, core, cluster, report);
   return undefined;
 };
@@ -77,7 +77,7 @@ const copyText =
     const text = await withProgress(`${what.title} of ${cluster.name}`, ({ signal }) =>
       what.read(core, cluster.id, signal),
     );
-    if (call.by === 'program') return text;
+    if (call.by === 'apiCaller') return text;
     await vscode.env.clipboard.writeText(text);
     const buttons = what.offersCheck === true && isForProduction(cluster) ? [CHECK] : [];
     void showInfo(what.done, ...buttons).then(async (chosen) => {

@@ -24,7 +24,7 @@ import { guardNodes, readDataOnNodes } from '../calls/keepData';
 const SCALE = 'Scale First';
 
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
-  const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
+  const fromApiCaller = call.by === 'apiCaller' ? readRequest(call.args) : undefined;
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to test?',
     cluster: ({ state }) => state !== 'creating' && state !== 'destroying',
@@ -33,7 +33,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   if (found === undefined) return undefined;
   const { cluster } = found;
   const core = await operator.get();
-  const request = fromProgram ?? (await askForRequest(core, cluster));
+  const request = fromApiCaller ?? (await askForRequest(core, cluster));
   if (request === undefined) return undefined;
   const erased = await guardNodes(call, { core, cluster });
 
@@ -43,7 +43,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
       core.drills.run(cluster.id, request, context),
     );
   } catch (error) {
-    if (call.by === 'program' || !isCancelledDrill(error)) throw error;
+    if (call.by === 'apiCaller' || !isCancelledDrill(error)) throw error;
     void showInfo(error.message);
     return undefined;
   }

@@ -36,7 +36,7 @@ const removeFolder = folderCommand(
     const { path, location } = folder;
     const kept = `The files stay ${location === undefined ? 'on this computer' : `in ${location}`}.`;
     let deleteFiles: boolean;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       deleteFiles = call.args.boolean('deleteFiles', false);
       if (deleteFiles && location !== undefined)
         throw invalidInput(`Files in a bucket are never deleted. Leave out "deleteFiles".`);
@@ -67,7 +67,7 @@ const removeFolder = folderCommand(
 /** A program gets the address for `vscode.workspace.fs`. */
 const browse = folderCommand({ verb: 'browse the shared folder of' }, async (found, call) => {
   const uri = uriOf(found.cluster.id, found.app);
-  if (call.by === 'program') return uri.toString();
+  if (call.by === 'apiCaller') return uri.toString();
   // A second folder in this window would restart its extensions, and end the work that is under way.
   await vscode.commands.executeCommand('vscode.openFolder', uri, { forceNewWindow: true, noRecentEntry: true });
   return undefined;
@@ -88,7 +88,7 @@ async function copy(
   const copied = await withProgress(`Copying ${way === 'in' ? 'to' : 'from'} the shared folder of ${app}`, (context) =>
     core.apps.folders.copy(cluster.id, way, { app, ...places, mayReplace }, context),
   );
-  if (copied === undefined || call.by === 'program') return copied;
+  if (copied === undefined || call.by === 'apiCaller') return copied;
   const done = `Copied ${count(copied.files, 'file')} with ${formatSize(copied.bytes)}.`;
   if (copied.skipped.length === 0) void showInfo(done);
   else
@@ -109,7 +109,7 @@ const pickOnDisk = async (options: vscode.OpenDialogOptions): Promise<string[] |
 };
 
 const copyIn = folderCommand({ verb: 'copy files to', allow: ['from', 'into', 'replace'] }, async (found, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const into = call.args.has('into') ? call.args.string('into') : '';
     refuse(fileNameProblem(into));
     return await copy(found, call, 'in', { sources: [call.args.absolutePath('from')], into });
@@ -130,7 +130,7 @@ const copyIn = folderCommand({ verb: 'copy files to', allow: ['from', 'into', 'r
 });
 
 const copyOut = folderCommand({ verb: 'copy files from', allow: ['from', 'into', 'replace'] }, async (found, call) => {
-  const name = call.by === 'program' && call.args.has('from') ? call.args.string('from') : found.name;
+  const name = call.by === 'apiCaller' && call.args.has('from') ? call.args.string('from') : found.name;
   refuse(fileNameProblem(name));
   const options = {
     title: `Copy from the Shared Folder of ${found.app}`,
@@ -138,7 +138,7 @@ const copyOut = folderCommand({ verb: 'copy files from', allow: ['from', 'into',
     canSelectFolders: true,
     canSelectFiles: false,
   };
-  const into = call.by === 'program' ? call.args.absolutePath('into') : (await pickOnDisk(options))?.[0];
+  const into = call.by === 'apiCaller' ? call.args.absolutePath('into') : (await pickOnDisk(options))?.[0];
   return into === undefined ? undefined : await copy(found, call, 'out', { sources: [name], into });
 });
 

@@ -34,16 +34,16 @@ const ARGUMENTS = [
 
 /** Prepares a repository and the cluster for `git push deis main`. */
 export const addGitRemote: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow(...ARGUMENTS).confirmed(ADDING_A_KEY);
+  if (call.by === 'apiCaller') call.args.allow(...ARGUMENTS).confirmed(ADDING_A_KEY);
   requireTrust();
   const cluster = await findGitCluster(services, call, 'To which cluster do you want to push?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
-  const plan = await (call.by === 'program'
+  const plan = await (call.by === 'apiCaller'
     ? readPlan(core, cluster, call.args)
     : askForPlan(core, cluster, call.target?.app?.name));
   if (plan === undefined) return undefined;
-  const key = await (call.by === 'program'
+  const key = await (call.by === 'apiCaller'
     ? readKeyArgument(core, call.args)
     : askForKey(core, core.git.keysOf(cluster.id) ?? []));
   if (key === undefined) return undefined;
@@ -52,7 +52,7 @@ export const addGitRemote: Command = async (services, call) => {
   const added = await withProgress(`Adding the remote ${plan.name}`, (context) =>
     core.git.addRemote(cluster.id, plan, { ...key, mayOperate: right.mayOperate, apps: right.apps }, context),
   );
-  if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
+  if (call.by === 'apiCaller') return { fingerprint: key.fingerprint, ...added };
   void showNextStep(cluster, plan, { ...key, ...right }, added, right.note);
   return undefined;
 };

@@ -25,12 +25,12 @@ export async function findGitCluster(
 }
 
 export const addGitKey: Command = async (services, call) => {
-  if (call.by === 'program')
+  if (call.by === 'apiCaller')
     call.args.allow('cluster', 'key', 'keyFile', 'mayOperate', 'apps', 'confirmed').confirmed(ADDING_A_KEY);
   const cluster = await findGitCluster(services, call, 'To which cluster do you want to add a git key?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
-  const key = await (call.by === 'program'
+  const key = await (call.by === 'apiCaller'
     ? readKeyArgument(core, call.args)
     : askForKey(core, core.git.keysOf(cluster.id) ?? []));
   if (key === undefined) return undefined;
@@ -39,7 +39,7 @@ export const addGitKey: Command = async (services, call) => {
   const added = await withProgress('Adding the key', ({ signal }) =>
     core.git.addKey(cluster.id, { ...key, mayOperate: right.mayOperate, apps: right.apps }, signal),
   );
-  if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
+  if (call.by === 'apiCaller') return { fingerprint: key.fingerprint, ...added };
   const power = right.apps ? '' : ` ${GIT_KEY_POWER}`;
   void offerHostKey(`The key can push to ${describeReach(cluster, right)}.${power}${right.note}`, added, right);
   return undefined;
@@ -58,7 +58,7 @@ async function findFingerprint(
   call: Call,
   title: string,
 ): Promise<string | undefined> {
-  const given = call.by === 'program' ? call.args.string('fingerprint') : call.target?.gitKey;
+  const given = call.by === 'apiCaller' ? call.args.string('fingerprint') : call.target?.gitKey;
   if (given !== undefined) return given;
   const keys = await withProgress('Reading the git keys', ({ signal }) => git.listKeys(cluster.id, signal));
   if (keys.length === 0) {
@@ -70,7 +70,7 @@ async function findFingerprint(
 }
 
 export const changeGitKeyRight: Command = async (services, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     call.args.allow('cluster', 'fingerprint', 'mayOperate', 'apps');
     if (!call.args.has('mayOperate') && !call.args.has('apps'))
       throw invalidInput('Pass "mayOperate", "apps" or both.');
@@ -87,7 +87,7 @@ export const changeGitKeyRight: Command = async (services, call) => {
   const keys = await withProgress('Changing the key', ({ signal }) =>
     git.setRight(cluster.id, fingerprint, right.mayOperate, signal, right.apps),
   );
-  if (call.by === 'program') return { keys };
+  if (call.by === 'apiCaller') return { keys };
   // A limit that this window had not seen yet has stayed.
   const { apps } = keys.find((key) => key.fingerprint === fingerprint) ?? right;
   const reach = describeReach(cluster, { apps });
@@ -101,7 +101,7 @@ export const changeGitKeyRight: Command = async (services, call) => {
 };
 
 export const removeGitKey: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'fingerprint');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'fingerprint');
   const cluster = await findGitCluster(services, call, 'From which cluster do you want to remove a git key?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();

@@ -29,7 +29,7 @@ const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.h
 
 export const enableHttps: Command = async (services, call) => {
   const { operator } = services;
-  const given = call.by === 'program' ? readAuthority(call.args) : undefined;
+  const given = call.by === 'apiCaller' ? readAuthority(call.args) : undefined;
   const found = await resolveTarget(operator, call, { question: 'Which cluster should get HTTPS?', ...CHOICE });
   if (found === undefined) return undefined;
   const { id, name } = found.cluster;
@@ -52,7 +52,7 @@ export const enableHttps: Command = async (services, call) => {
   } catch (error) {
     if (!ClusterError.is(error, 'replacesCertificates')) throw error;
     const risk = `${error.message} ${isStaging(directory) ? STAGING : 'Browsers may not trust this authority.'}`;
-    if (call.by === 'program')
+    if (call.by === 'apiCaller')
       throw invalidInput(`${risk} Nothing was changed. Pass another "directoryUrl", or "replaceCertificates": true.`);
     if (
       !(await confirm(`Replace the valid certificates of ${name}?`, `${risk} ${CHECK_SETTING}`, 'Replace Certificates'))
@@ -65,7 +65,7 @@ export const enableHttps: Command = async (services, call) => {
     `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`,
   );
   offerNewAddresses(services, call, found.cluster);
-  return call.by === 'program' ? { termsUrl } : undefined;
+  return call.by === 'apiCaller' ? { termsUrl } : undefined;
 };
 
 function readAuthority(args: Arguments): Authority {
@@ -137,7 +137,7 @@ export const showCertificates = appCommand(
     const { certificates = [] } = await withProgress(`Reading the certificates of ${app}`, ({ signal }) =>
       core.apps.readDetails(cluster.id, app, signal),
     );
-    if (call.by === 'program') return certificates;
+    if (call.by === 'apiCaller') return certificates;
     const items = certificates.map((certificate) => {
       const { short, long } = describeCertificate(cluster, certificate);
       return { label: certificate.domain, description: short, detail: long };

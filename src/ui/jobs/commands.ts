@@ -26,7 +26,7 @@ async function askForJob(found: FoundApp): Promise<string | undefined> {
 /** Runs a scheduled job once, and resolves with its result. */
 export const runJob = appCommand({ verb: 'run a job of', allow: ['job'] }, async (found, call) => {
   const { core, cluster, app } = found;
-  const name = call.by === 'program' ? call.args.string('job') : (call.target?.app?.job ?? (await askForJob(found)));
+  const name = call.by === 'apiCaller' ? call.args.string('job') : (call.target?.app?.job ?? (await askForJob(found)));
   if (name === undefined) return undefined;
   const result = await withProgress(`Running ${name} of ${app}`, (context) =>
     core.apps.runJob(cluster.id, app, name, context),

@@ -3,7 +3,7 @@ import type { Command } from '../calls/services';
 import { showGuideDocument } from './guideDocument';
 
 export const openGuide: Command = async ({ context }, call) => {
-  if (call.by === 'program') call.args.allow();
+  if (call.by === 'apiCaller') call.args.allow();
   await showGuide(context);
 };
 

@@ -13,7 +13,7 @@ import { forgetProgress } from './progress';
 
 /** Replaces a practice cluster with a new one, or creates the first one. Asks nothing unless there are several. */
 export const startOver: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Replacing a cluster');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'confirmed').confirmed('Replacing a cluster');
   const core = await services.operator.get();
   const from = await findStart(services, call, core);
   if (from === undefined) return undefined;
@@ -39,12 +39,12 @@ async function findStart(
   core: Operator,
 ): Promise<string | ClusterSpec | undefined> {
   const practice = operator.snapshots().filter(isDisposable);
-  const isChosen = call.by === 'program' ? call.args.has('cluster') : call.target !== undefined;
+  const isChosen = call.by === 'apiCaller' ? call.args.has('cluster') : call.target !== undefined;
   if (!isChosen) {
     const spec = (await core.lessons.unfinished()) ?? (practice.length === 0 ? await guideSpec(core) : undefined);
     if (spec !== undefined) return spec;
     if (practice.length === 1) return practice[0]?.id;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const ids = joinNames(practice.map(({ id }) => id));
       throw invalidInput(`"cluster" is missing, and there are several practice clusters: ${ids}.`);
     }

@@ -15,7 +15,7 @@ export const addNode = clusterCommand(
   },
   async ({ core, cluster }, call, { documents }) => {
     const { members, dns } = core;
-    let server = call.by === 'program' ? await readServer(core, cluster, call.args) : undefined;
+    let server = call.by === 'apiCaller' ? await readServer(core, cluster, call.args) : undefined;
     if (call.by === 'user') {
       const forecast = await forecastChange(members, cluster, 'add');
       const title = `Add a node to ${cluster.name}`;

@@ -16,7 +16,7 @@ import { resolveTarget } from '../target';
 const copyProperty =
   (name: string, read: (node: NodeSnapshot) => string | undefined): Command =>
   async ({ operator }, call) => {
-    if (call.by === 'program') call.args.allow('cluster', 'node');
+    if (call.by === 'apiCaller') call.args.allow('cluster', 'node');
     const found = await resolveTarget(operator, call, {
       question: `Which node's ${name} do you want to copy?`,
       node: () => true,
@@ -25,11 +25,11 @@ const copyProperty =
     if (found?.node === undefined) return undefined;
     const value = read(found.node);
     if (value === undefined) throw notFound(`${found.node.name} has no ${name} yet.`, 'refresh');
-    return await copyOrReturn(value, call.by === 'program');
+    return await copyOrReturn(value, call.by === 'apiCaller');
   };
 
-async function copyOrReturn(text: string, isProgram: boolean): Promise<string | undefined> {
-  if (isProgram) return text;
+async function copyOrReturn(text: string, isApiCaller: boolean): Promise<string | undefined> {
+  if (isApiCaller) return text;
   await vscode.env.clipboard.writeText(text);
   vscode.window.setStatusBarMessage(`Copied: ${text}`, 5_000);
   return undefined;
@@ -41,9 +41,9 @@ export const copyInstanceId = copyProperty('ID', ({ instanceId }) =>
 );
 
 export const copySshCommand: Command = async ({ operator }, call) => {
-  const isProgram = call.by === 'program';
-  if (isProgram) call.args.allow('cluster', 'node', 'keyFile');
-  const given = isProgram && call.args.has('keyFile') ? call.args.absolutePath('keyFile') : undefined;
+  const isApiCaller = call.by === 'apiCaller';
+  if (isApiCaller) call.args.allow('cluster', 'node', 'keyFile');
+  const given = isApiCaller && call.args.has('keyFile') ? call.args.absolutePath('keyFile') : undefined;
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to log in to?',
     node: () => true,
@@ -53,13 +53,13 @@ export const copySshCommand: Command = async ({ operator }, call) => {
   const access = await (await operator.get()).nodes.readAccess(cluster.id, node.name);
   const defaultFile = path.join(os.homedir(), '.ssh', `deis-${cluster.id}`);
   if (access.login !== undefined) {
-    return await copyOrReturn(await serverSshCommand(access.login, node.name, given ?? defaultFile), isProgram);
+    return await copyOrReturn(await serverSshCommand(access.login, node.name, given ?? defaultFile), isApiCaller);
   }
-  const keyFile = given ?? (isProgram ? defaultFile : await askForKeyFile(defaultFile, access, cluster.name));
+  const keyFile = given ?? (isApiCaller ? defaultFile : await askForKeyFile(defaultFile, access, cluster.name));
   if (keyFile === undefined) return undefined;
   if (!(await isKeySaved(keyFile, access))) await saveKey(keyFile, access);
   await saveHostKeys(keyFile, access);
-  return await copyOrReturn(sshCommand(access, keyFile), isProgram);
+  return await copyOrReturn(sshCommand(access, keyFile), isApiCaller);
 };
 
 /** ssh needs the key in a file, but it is only in secret storage. Asks before writing it to disk. */

@@ -75,7 +75,7 @@ export function powerCommand(action: PowerVerb): Command {
   const { verb, progress, question, node: isEligible, none, warning, done } = TEXTS[action];
   return async ({ operator }, call) => {
     let decision: PowerDecision = { breakQuorum: false };
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const args = call.args.allow('cluster', 'node', 'confirmed', ...(warning === undefined ? [] : ['breakQuorum']));
       if (warning !== undefined) args.confirmed(`${progress} a node`);
       decision = { breakQuorum: args.boolean('breakQuorum', false) };
@@ -103,7 +103,7 @@ export function powerCommand(action: PowerVerb): Command {
         action,
       );
     } catch (error) {
-      throw call.by === 'program' ? withBreakQuorumHint(error) : error;
+      throw call.by === 'apiCaller' ? withBreakQuorumHint(error) : error;
     }
     if (done !== undefined) tell(call, `${node.name} ${done}.`);
     if (call.by === 'user' && action === 'power_on') {

@@ -40,7 +40,7 @@ export const recoverQuorum = clusterCommand(
     const recovered = await withProgress(`Recovering quorum of ${cluster.name}`, (context) =>
       recovery.recover(cluster.id, context, { force }),
     );
-    if (call.by === 'program') return { ...recovered, ...warnOfDisks(cluster) };
+    if (call.by === 'apiCaller') return { ...recovered, ...warnOfDisks(cluster) };
     const hasLostNodes = forecast?.survivors.length !== cluster.nodes.length;
     const message = [
       `${cluster.name} has quorum again.`,

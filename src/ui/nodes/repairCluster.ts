@@ -23,7 +23,7 @@ export const repairCluster = clusterCommand(
   },
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
-    const keepsRouters = call.by === 'program' && call.args.boolean('keepRouters', false);
+    const keepsRouters = call.by === 'apiCaller' && call.args.boolean('keepRouters', false);
     const { repairs } = core;
     if (call.by === 'user' && !(await askToRepair(repairs, cluster))) {
       return undefined;
@@ -32,7 +32,7 @@ export const repairCluster = clusterCommand(
       await withProgress(`Repairing ${name}`, (context) => repairs.keepRouters(id, context));
     }
     const restored = await withProgress(`Repairing ${name}`, (context) => repairs.restore(id, context));
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       return { restored: restored.missing, left: restored.left };
     }
     void showInfo(

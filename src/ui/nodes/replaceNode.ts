@@ -23,7 +23,7 @@ export const replaceNode = nodeCommand(
     if (chosen.isNoMember !== true) ensureRecorded(cluster, chosen);
     const node = findNamed(cluster, chosen.name) ?? chosen;
     const { members, dns } = core;
-    let server = call.by === 'program' ? await readServer(core, cluster, call.args) : undefined;
+    let server = call.by === 'apiCaller' ? await readServer(core, cluster, call.args) : undefined;
     if (call.by === 'user' && isOnServers(cluster)) {
       const forecast = await forecastChange(members, cluster, 'replace', node.name);
       ensurePossible(cluster, forecast);

@@ -27,7 +27,7 @@ import { askForOutsideFault, isOutsideFault } from './outsideFaults';
 export const breakSomething: Command = async (services, call) => {
   const { operator } = services;
   const core = await operator.get();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const args = call.args.allow('cluster', 'provider', 'fault', 'confirmed');
     args.confirmed('Simulating a failure');
     const provider = await readProvider(operator, call);

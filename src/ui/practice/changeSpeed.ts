@@ -34,7 +34,7 @@ const SPEEDS: readonly { readonly label: string; readonly detail: string; readon
 /** Changes how fast the practice cloud's time runs, until the practice cloud ends. */
 export const changeSpeed: Command = async ({ operator }, call) => {
   const core = await operator.get();
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const args = call.args.allow('cluster', 'provider', 'speed');
     const provider = await readProvider(operator, call);
     await core.speeds.change(provider, args.value('speed'));

@@ -18,7 +18,7 @@ export async function findPracticeCloud(
 }
 
 /** The argument `provider` of a program, or the provider of its `cluster`. */
-export async function readProvider(operator: LazyOperator, call: Call & { by: 'program' }): Promise<ProviderName> {
+export async function readProvider(operator: LazyOperator, call: Call & { by: 'apiCaller' }): Promise<ProviderName> {
   const found = call.args.has('cluster') ? await resolveTarget(operator, call, { question: '' }) : undefined;
   return found?.cluster.provider ?? call.args.oneOf('provider', PROVIDER_NAMES, 'practice');
 }

@@ -11,7 +11,7 @@ export const repair: Command = async ({ operator }, call) => {
   const core = await operator.get();
   await core.refresh();
   let id: string | undefined;
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const args = call.args.allow('fault');
     id = args.has('fault') ? args.string('fault') : undefined;
   } else {

@@ -14,7 +14,7 @@ function readLine(args: Arguments): ProductionLine {
 
 const changeLine = (verb: 'dismiss' | 'bringBack'): Command =>
   clusterCommand({ ...CLUSTERS, allow: ['line'] }, async ({ core: { production }, cluster: { id, name } }, call) => {
-    const line = call.by === 'program' ? readLine(call.args) : call.target?.productionLine;
+    const line = call.by === 'apiCaller' ? readLine(call.args) : call.target?.productionLine;
     if (line === undefined) return;
     await withProgress(`Updating the list of ${name}`, (context) => production.change(id, { [verb]: line }, context));
   });

@@ -59,7 +59,7 @@ export const scheduleReboots = clusterCommand(
     allow: ['day', 'hour', 'off', 'confirmed'],
   },
   async ({ core, cluster }, call) => {
-    const schedule = call.by === 'program' ? readSchedule(call.args) : await askForSchedule(cluster);
+    const schedule = call.by === 'apiCaller' ? readSchedule(call.args) : await askForSchedule(cluster);
     if (schedule === undefined) return undefined;
     const { id, name } = cluster;
     await withProgress(`Scheduling the reboots of ${name}`, (context) =>

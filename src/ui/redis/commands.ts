@@ -46,7 +46,7 @@ const add = appCommand(
   async (found, call) => {
     const { core, cluster, app } = found;
     let choices;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const { args } = call;
       choices = {
         inherit: args.boolean('inherit', false),
@@ -116,7 +116,7 @@ async function askForSettings(found: FoundApp): Promise<Partial<RedisSettings> |
 
 const settings = redisCommand({ verb: 'change', allow: ['memoryMb', 'isCache'] }, async (found, call) => {
   const { core, cluster, app } = found;
-  const wanted = call.by === 'program' ? readSettings(call.args) : await askForSettings(found);
+  const wanted = call.by === 'apiCaller' ? readSettings(call.args) : await askForSettings(found);
   if (wanted === undefined) return;
   await withProgress(`Changing the Redis of ${app}`, (context) => core.redis.set(cluster.id, app, wanted, context));
   tell(call, `The Redis of ${app} has its new setting.`);
@@ -124,7 +124,7 @@ const settings = redisCommand({ verb: 'change', allow: ['memoryMb', 'isCache'] }
 
 /** A program passes `commands`, and gets the exit code and the output instead of a terminal. */
 const openCli = redisCommand({ verb: 'open', allow: ['commands'] }, async ({ core, cluster, app }, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const commands = call.args.string('commands');
     return await withProgress(`Running commands in the Redis of ${app}`, (context) =>
       core.redis.runCli(cluster.id, app, commands, context),

@@ -46,7 +46,7 @@ export const giveReservedIpToken = clusterCommand(
     confirms: 'Giving every node a token',
   },
   async ({ core, cluster }, call) => {
-    const text = call.by === 'program' ? call.args.secret('token') : await askForToken(cluster);
+    const text = call.by === 'apiCaller' ? call.args.secret('token') : await askForToken(cluster);
     if (text === undefined) return undefined;
     const parsed = parseToken(text);
     if ('problem' in parsed) throw invalidInput(parsed.problem);

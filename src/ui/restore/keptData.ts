@@ -87,7 +87,7 @@ export const askForRoom = (found: FoundApp, { lackingBytes, kept }: Shortage): P
 
 export const showKeptData = databaseCommand({ verb: 'show the kept data of' }, async (found, call) => {
   const kept = await readKept(found);
-  if (call.by === 'program') return kept;
+  if (call.by === 'apiCaller') return kept;
   if (kept.length === 0) tellNone(found);
   else await askToDelete(found, kept, `Data that restores of ${found.app} have kept on ${found.cluster.name}`);
   return undefined;

@@ -125,13 +125,13 @@ export const restoreCluster = clusterCommand(
   { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone', SKIP_ARGUMENT] },
   async ({ core, cluster }, call, { documents }) => {
     const { id, name } = cluster;
-    const request = await (call.by === 'program' ? readRequest(core, id, call.args) : askForRequest(core, cluster));
+    const request = await (call.by === 'apiCaller' ? readRequest(core, id, call.args) : askForRequest(core, cluster));
     if (request === undefined) return undefined;
     const restore = (changes: Partial<ClusterRestoreRequest> = {}) =>
       withProgress(`Restoring into ${name}`, (context) =>
         core.clusterRestores.restore(id, { ...request, ...changes }, context),
       );
-    if (call.by === 'program') return await restore();
+    if (call.by === 'apiCaller') return await restore();
     const result = await restoreOfferingToSkip(restore);
     const isPaused = request.isOldClusterGone !== true && result.apps.some(({ outcome }) => outcome !== 'skipped');
     const title = `Restore into ${name}`;

@@ -18,7 +18,7 @@ const DETAILS_MS = 5_000;
 export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain'] }, async (found, call, services) => {
   const { core, cluster, app } = found;
   const domain =
-    call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
+    call.by === 'apiCaller' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
   if (domain === undefined) return undefined;
   await withProgress(`Adding ${domain} to ${app} on ${cluster.name}`, (context) =>
     core.apps.addDomain(cluster.id, app, domain, context),
@@ -28,7 +28,7 @@ export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain']
     ? await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined)
     : undefined;
   const warning = warnOfRedirect(added, details?.settings);
-  if (call.by === 'program') return warning === undefined ? undefined : { warning };
+  if (call.by === 'apiCaller') return warning === undefined ? undefined : { warning };
   const message = warning ?? `${app} answers requests for ${added} as soon as its DNS record points to the routers.`;
   void offerHttps(found, details, added, message);
   offerNewAddresses(services, call, cluster, { app, domain: added });
@@ -67,7 +67,7 @@ const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined
 export const removeDomain = appCommand(
   { verb: 'remove a domain from', allow: ['domain'] },
   async ({ core, cluster, app }, call, services) => {
-    let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
+    let domain = call.by === 'apiCaller' ? call.args.string('domain') : call.target?.app?.domain;
     if (domain === undefined) {
       const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>
         core.apps.readDetails(cluster.id, app, signal),

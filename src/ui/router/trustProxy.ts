@@ -23,7 +23,7 @@ export const trustProxy = clusterCommand(
       await withProgress(`Updating the routers of ${name}`, (context) => apps.setTrustedProxies(id, networks, context));
       return networks;
     };
-    if (call.by === 'program')
+    if (call.by === 'apiCaller')
       return { networks: await (call.args.has('networks') ? store(call.args.strings('networks')) : read()) };
 
     const answer = await showInputBox({

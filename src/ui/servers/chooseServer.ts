@@ -9,7 +9,7 @@ import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { count } from '../words';
 import { askForServers } from './askForServers';
-import { LOGIN_ARGUMENTS, logInForProgram, readServers } from './readServers';
+import { LOGIN_ARGUMENTS, logInForApiCaller, readServers } from './readServers';
 
 /** Of Add Node and Replace Node. */
 export const SERVER_ARGUMENTS = ['server', ...LOGIN_ARGUMENTS];
@@ -29,7 +29,7 @@ export async function readServer(
     if (operator.servers.arriving(cluster.id) !== undefined) return undefined;
     throw invalidInput('"server" is missing. Name the server for the node, such as "root@203.0.113.7".');
   }
-  const [login] = await logInForProgram(operator, readServers(args, [args.value('server')]), { clusterId: cluster.id });
+  const [login] = await logInForApiCaller(operator, readServers(args, [args.value('server')]), { clusterId: cluster.id });
   return login;
 }
 

@@ -55,7 +55,7 @@ function readFingerprint(value: unknown): string {
 }
 
 /** Asks nothing. Rejects with the problems of all servers. */
-export async function logInForProgram(
+export async function logInForApiCaller(
   operator: Operator,
   { servers, answers }: GivenServers,
   purpose: Purpose,

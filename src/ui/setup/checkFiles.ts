@@ -14,7 +14,7 @@ export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapsh
   const isLocal = isOnComputer(cluster);
   // Files in a bucket stay, so they are not worth the wait for nodes that don't answer.
   if (!hasAbility(cluster, 'sharedFolders') || !(isLocal || hasPlatform(cluster))) return '';
-  if (call.by === 'program' && (call.args.boolean('deleteFiles', false) || !isLocal)) return '';
+  if (call.by === 'apiCaller' && (call.args.boolean('deleteFiles', false) || !isLocal)) return '';
   const storage = await withProgress(`Looking for shared folders on ${cluster.name}`, ({ signal }) =>
     core.apps.folders.readStorage(cluster.id, signal),
   ).catch((error: unknown) => {
@@ -26,7 +26,7 @@ export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapsh
     locations: [],
   };
   const deleted = `The files in the shared folders of ${joinNames(localApps)} will be lost. `;
-  if (call.by === 'program' && localApps.length > 0)
+  if (call.by === 'apiCaller' && localApps.length > 0)
     throw invalidInput(`Destroying this cluster needs "deleteFiles": true. ${deleted.trim()}`);
   return [
     localApps.length === 0 ? '' : deleted,

@@ -70,7 +70,7 @@ export const resumeSetup = clusterCommand(
     const { id, name } = cluster;
     const onLeft = (note: string): void => void showWarning(note, 'OK');
     const extent =
-      cluster.guideSteps === undefined ? 'setup' : call.by === 'program' ? 'steps' : await askForExtent(cluster);
+      cluster.guideSteps === undefined ? 'setup' : call.by === 'apiCaller' ? 'steps' : await askForExtent(cluster);
     if (extent === undefined) return undefined;
     return await runSetup(services, {
       title: `Resuming the setup of ${name}`,

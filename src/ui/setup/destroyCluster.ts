@@ -26,12 +26,12 @@ import { checkFilesOfCluster } from './checkFiles';
 const QUESTION = 'Which cluster do you want to destroy?';
 
 export const destroyCluster: Command = async ({ operator, log }, call) => {
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     call.args
       .allow('cluster', 'confirmed', 'removeImage', 'deleteDatabases', 'deleteFiles')
       .confirmed('Destroying a cluster');
   }
-  const removesImage = call.by === 'program' && call.args.boolean('removeImage', false);
+  const removesImage = call.by === 'apiCaller' && call.args.boolean('removeImage', false);
   const core = await operator.get();
   const isInteractive = call.by === 'user';
   if (isInteractive && call.target === undefined) {
@@ -42,7 +42,7 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
     }
     if (id !== undefined) call.target = new Target(id);
   }
-  const given = call.by === 'program' ? call.args.string('cluster') : call.target?.clusterId;
+  const given = call.by === 'apiCaller' ? call.args.string('cluster') : call.target?.clusterId;
   if (given !== undefined && operator.find(given) === undefined) {
     return await destroyUnknown(core, given, call);
   }
@@ -69,7 +69,7 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
 
 /** A user agrees to delete databases by confirming a prompt that begins with `warning`. */
 async function checkDatabases(core: Operator, { id, name }: { id: string; name: string }, call: Call) {
-  if (call.by === 'program') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
+  if (call.by === 'apiCaller') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
   const [losses, found] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
     Promise.all([core.clusters.findLosses(id, signal), core.backups.findPassphrase(id, signal)]),
   );

@@ -9,7 +9,7 @@ import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../c
 import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
-import { LOGIN_ARGUMENTS, logInForProgram, readServers, type GivenServers } from '../servers/readServers';
+import { LOGIN_ARGUMENTS, logInForApiCaller, readServers, type GivenServers } from '../servers/readServers';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames, toImageRef } from './defaults';
 import { canHaveHttps, withHttps } from './newHttps';
 import { platformsOf, type Hosting } from './places';
@@ -83,7 +83,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   }
   const completed = await complete(operator, draft, { preferences, isNamed: args.has('prefix') });
   const spec = args.has('swapSizeMb') ? { ...completed, swapSizeMb: draft.swapSizeMb } : completed;
-  if (given !== undefined) return { ...spec, servers: await logInForProgram(operator, given, place) };
+  if (given !== undefined) return { ...spec, servers: await logInForApiCaller(operator, given, place) };
   const parsed = parseDomain(draft.domain ?? '');
   return dns === 'managed' && 'domain' in parsed
     ? { ...spec, ...parsed, dnsZone: await operator.dns.zoneOf(place.provider, parsed.domain) }

@@ -8,7 +8,7 @@ import { findLastDeploy, lastDeploys } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { ASK_AGENT, stuckFolders, type Stuck } from '../calls/stuck';
 import { askForApp } from '../deploy/askForSource';
-import { readPlanRequest } from '../deploy/forProgram';
+import { readPlanRequest } from '../deploy/forApiCaller';
 import { choose, showInfo } from '../dialogs';
 import { pathOf, saveEditors } from '../localFiles';
 import { withProgress } from '../progress';
@@ -87,7 +87,7 @@ async function fillChat({ log }: Services, query: string): Promise<void> {
 
 export const askCodingAgent: Command = async (services, call) => {
   const write = (task: Task) => withProgress('Preparing the prompt', (context) => writePrompt(services, task, context));
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     call.args.allow('folder', 'cluster', 'app');
     const { cluster, app, source } = await readPlanRequest(services, call);
     return { prompt: await write({ folder: source.folder, cluster, app }) };

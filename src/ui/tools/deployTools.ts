@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
-import type { SqlOrder } from '../../core/model/deploys/tables';
+import type { SqlChoice } from '../../core/model/deploys/tables';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../localFiles';
@@ -25,8 +25,8 @@ import {
 } from './toolCall';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { readArguments } from '../arguments';
-import { readSqlOrder } from '../deploy/deployArguments';
-import { deployForProgram } from '../deploy/forProgram';
+import { readSqlChoice } from '../deploy/deployArguments';
+import { deployForApiCaller } from '../deploy/forApiCaller';
 import { askForSecrets } from './askForSecrets';
 import { appsOf, describeDropped, describeFolderPlan, readFolderPlan, type Plan } from './folderPlan';
 
@@ -80,7 +80,7 @@ function shortened(lines: readonly string[]): string[] {
 }
 
 /** `mayAsk`: the user can enter the values that a deis.jsonc asks for. */
-function findObstacle(made: Plan, mayAsk: boolean, sql?: SqlOrder): string | undefined {
+function findObstacle(made: Plan, mayAsk: boolean, sql?: SqlChoice): string | undefined {
   const { isReleased, refusals, missing } = made;
   if ('file' in made && refusals.length > 0)
     return 'Only the user can agree to what the plan refuses, in Deploy This Folder.';
@@ -126,7 +126,7 @@ function describeDeployed(deployed: Deployed): string {
 
 export const deploy: Tool = async (call) => {
   const found = findApp(call, 'folder', 'subfolders', 'sql');
-  const sql = readSqlOrder(call.args);
+  const sql = readSqlChoice(call.args);
   const where = {
     folder: await findFolder(call),
     cluster: found.cluster.id,
@@ -150,9 +150,9 @@ export const deploy: Tool = async (call) => {
     call.signal,
   );
   const start = async () => {
-    const deployed = (await deployForProgram(
+    const deployed = (await deployForApiCaller(
       call.services,
-      { by: 'program', args: readArguments({ ...where, sql, plan: true }) },
+      { by: 'apiCaller', args: readArguments({ ...where, sql, plan: true }) },
       call.mayAsk ? (secrets) => askForSecrets(found, secrets, hidden) : undefined,
     )) as Deployed;
     return {

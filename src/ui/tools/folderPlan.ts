@@ -8,10 +8,10 @@ import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError } from '../../core/model/errors';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
-import { callerOf, planForProgram, readPlanRequest } from '../deploy/forProgram';
+import { callerOf, planForApiCaller, readPlanRequest } from '../deploy/forApiCaller';
 import { asData, MAX_DATA, type Hiding } from './toolCall';
 
-export type Plan = Awaited<ReturnType<typeof planForProgram>>;
+export type Plan = Awaited<ReturnType<typeof planForApiCaller>>;
 
 export interface FolderPlan {
   readonly plan: Plan;
@@ -21,9 +21,9 @@ export interface FolderPlan {
 /** `where` has the arguments of `deis.planDeploy`. */
 export async function readFolderPlan(services: Services, where: object): Promise<FolderPlan> {
   const core = await services.operator.get();
-  const request = await readPlanRequest(services, { by: 'program', args: readArguments(where) });
+  const request = await readPlanRequest(services, { by: 'apiCaller', args: readArguments(where) });
   return {
-    plan: await planForProgram(services, request),
+    plan: await planForApiCaller(services, request),
     drafts: await core.deploys.readDrafts(request, callerOf(services, core)),
   };
 }
@@ -31,7 +31,7 @@ export async function readFolderPlan(services: Services, where: object): Promise
 /** The plan of a file or of a running app lacks these. A folder that the rules can't read has none. */
 export async function describeDraftWarnings(services: Services, where: object): Promise<string> {
   const core = await services.operator.get();
-  const request = await readPlanRequest(services, { by: 'program', args: readArguments(where) });
+  const request = await readPlanRequest(services, { by: 'apiCaller', args: readArguments(where) });
   const notes = await core.deploys.readDraftWarnings(request, callerOf(services, core)).catch((error: unknown) => {
     if (ClusterError.is(error, 'invalidInput')) return [];
     throw error;

@@ -119,7 +119,7 @@ export const searchAppLogs = appCommand(
     const { core, cluster, app } = found;
     if (!hasAbility(cluster, 'traffic')) throw missingAbility(cluster.software, 'traffic');
     const title = `Searching the log of ${app}`;
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       const filter = readLogFilter(call.args, call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES }));
       return await withProgress(title, async (context) => {
         const { lines, gaps, ...rest } = await core.apps.searchLogs(cluster.id, app, filter, context);

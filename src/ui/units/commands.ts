@@ -34,7 +34,7 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
   if (found === undefined) return undefined;
   const { cluster } = found;
   if (!hasAbility(cluster, 'units')) throw missingAbility(cluster.software, 'units');
-  if (call.by === 'program') {
+  if (call.by === 'apiCaller') {
     const unit = call.args.string('unit');
     if (!cluster.units.some(({ name }) => name === unit) && !cluster.missingUnits.includes(unit)) {
       throw notFound(`Cluster ${cluster.name} has no unit "${unit}".`, 'refresh');
@@ -77,7 +77,7 @@ const WORDS: Record<UnitVerb, { readonly doing: string; readonly done: string }>
 export const unitCommand =
   (verb: UnitVerb): Command =>
   async (services, call) => {
-    if (call.by === 'program') {
+    if (call.by === 'apiCaller') {
       // fleet starts and stops a unit on all its nodes.
       call.args.allow('cluster', 'unit', ...(verb === 'restart' ? ['node'] : []), 'confirmed');
       if (verb === 'stop') call.args.confirmed('Stopping a unit');
@@ -117,7 +117,7 @@ async function isStopConfirmed(unit: string): Promise<boolean> {
 }
 
 export const showJournal: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'unit', 'node');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'unit', 'node');
   const found = await findUnit(services, call, 'show the journal of');
   const node = found && (await findNode(found, `Which node's journal of ${found.unit} do you want to show?`));
   if (found === undefined || node === undefined) return;
@@ -135,19 +135,19 @@ export const showJournal: Command = async (services, call) => {
 };
 
 export const showUnitFile: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'unit');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'unit');
   const found = await findUnit(services, call, 'show the file of');
   if (found === undefined) return undefined;
   const { cluster, unit } = found;
   const core = await services.operator.get();
   const text = await withProgress(`Reading ${unit}`, ({ signal }) => core.units.readFile(cluster.id, unit, signal));
-  if (call.by === 'program') return text;
+  if (call.by === 'apiCaller') return text;
   await services.unitFiles.show(cluster.id, unit, text);
   return undefined;
 };
 
 export const openUnitTerminal: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'unit', 'node');
+  if (call.by === 'apiCaller') call.args.allow('cluster', 'unit', 'node');
   const found = await findUnit(services, call, 'open a terminal for');
   const node = found && (await findNode(found, `Which node of ${found.unit} do you want to open a terminal on?`));
   if (found === undefined || node === undefined) return;

@@ -44,8 +44,8 @@ export const updateNodes = clusterCommand(
   },
   async ({ core, cluster }, call) => {
     const { id, name } = cluster;
-    const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
-    const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
+    const only = call.by === 'apiCaller' && call.args.has('node') ? call.args.string('node') : undefined;
+    const isAccepted = call.by === 'apiCaller' && call.args.boolean('acceptMemoryLimits', false);
     const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
     if (call.by === 'user') {
       const hasOldAgent = cluster.nodes.some(({ upkeep }) => upkeep?.isAgentOld);

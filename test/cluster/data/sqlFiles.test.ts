@@ -49,7 +49,7 @@ it('A new SQL file changes the tables of a running app', { timeout: 20 * MINUTE 
   );
 
   /** A user takes the first button, and also picks `picked`. */
-  async function deploy(by: 'user' | 'program', picked: string[] = []) {
+  async function deploy(by: 'user' | 'apiCaller', picked: string[] = []) {
     const offered: string[] = [];
     const chooseSqlFiles: DeployQuestions['chooseSqlFiles'] = async (_, { added, unknown }) => {
       assert.deepEqual(unknown, []);
@@ -66,14 +66,14 @@ it('A new SQL file changes the tables of a running app', { timeout: 20 * MINUTE 
     return { address, offered, warnings: warnings.join('\n'), page: await visit(address) };
   }
 
-  const { address, page } = await deploy('program');
+  const { address, page } = await deploy('apiCaller');
   assert.equal(page, '200 Köln');
   await operator.backups.download(id, APP, backup, context);
   const addPhone = "ALTER TABLE contacts ADD COLUMN phone text DEFAULT '0221';\n";
 
   await step('a program stops at the new step', async () => {
     write(PHONE, `${addPhone}SELECT 1 / 0;\n`);
-    await assert.rejects(deploy('program'), /has not got migrations\/002_phone.sql/);
+    await assert.rejects(deploy('apiCaller'), /has not got migrations\/002_phone.sql/);
   });
 
   await step('a file that fails leaves the tables and the old code', async () => {

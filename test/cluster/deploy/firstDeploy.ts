@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
-import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../../src/core/deploy/flow/apiCallerQuestions';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { deploy } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -87,7 +87,7 @@ export function runPlan(
   };
   // A benchmark calls this with the code of version 0.9.0 too, which needs `confirmPlan` and `usesPlan`.
   const confirmPlan = ({ plan, edits }: Record<string, unknown>) => Promise.resolve({ plan, edits });
-  const questions = { confirmPlan, ...programQuestions(operator.databases, display), ...answers };
+  const questions = { confirmPlan, ...apiCallerQuestions(operator.databases, display), ...answers };
   const request = { isWholeFolder: true, usesPlan: true, cluster, app, source: { kind: 'docker', folder } } as const;
   return operator.deploys.run(request, { display, questions });
 }

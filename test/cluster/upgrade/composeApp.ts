@@ -1,6 +1,6 @@
 /** An app that a program has deployed from its Compose file with the last release, so it has no deis.jsonc. */
 import assert from 'node:assert/strict';
-import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../../src/core/deploy/flow/apiCallerQuestions';
 import type { DeployDisplay } from '../../../src/core/deploy/flow/shared/caller';
 import { visit } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';
@@ -64,7 +64,7 @@ export async function assertBlogGetsOnlyCode(cluster: OpenCluster, blog: Blog): 
 export async function assertBlogGetsFile(cluster: OpenCluster, blog: Blog): Promise<void> {
   const { deploys, databases } = cluster.operator;
   const display: DeployDisplay = { step: (_title, work) => work(context), rollout };
-  const questions = programQuestions(databases, display);
+  const questions = apiCallerQuestions(databases, display);
   const { isWritten } = await deploys.writeAppFile(await cluster.look(), BLOG, blog.folder, { display, questions });
   assert.ok(isWritten);
   await blog.commitFiles({ title: 'deployed' });

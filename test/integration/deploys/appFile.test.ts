@@ -34,8 +34,8 @@ describe('A folder with a deis.jsonc', () => {
   it('gives the same apps under a second name, and from a second clone asks nothing', async (t) => {
     const { cluster, computer, settings } = await deployed(t);
     const clone = new Computer(t, cluster, { ...CODE, ...fileOf() });
-    assert.equal(textOf(await clone.deployAsProgram('shop', '', {})), '');
-    assert.equal(textOf(await clone.deployAsProgram('stage', '', {})), '');
+    assert.equal(textOf(await clone.deployAsApiCaller('shop', '', {})), '');
+    assert.equal(textOf(await clone.deployAsApiCaller('stage', '', {})), '');
 
     const live = await computer.readConfig('shop-api');
     const stage = await computer.readConfig('stage-api');
@@ -73,7 +73,7 @@ describe('A folder with a deis.jsonc', () => {
       '.env': 'TOKEN=own-1\nMODE=own-2\nURL=http://localhost',
     });
     assert.match(
-      textOf(await computer.deployAsProgram('shop'), 'error'),
+      textOf(await computer.deployAsApiCaller('shop'), 'error'),
       /not set: TOKEN of shop-api, MAIL of shop-api/,
     );
     assert.deepEqual(cluster.records, []);
@@ -103,7 +103,7 @@ describe('A folder with a deis.jsonc', () => {
     await computer.core.databases.add(CLUSTER, 'shop-api');
     await computer.deploy('', answering('Deploy', 'earlier'));
     computer.write(fileOf({ env: { KEY, SALT: KEY } }, { env: { KEY, SALT: KEY } }));
-    await computer.deployAsProgram('shop-api');
+    await computer.deployAsApiCaller('shop-api');
 
     const values = await computer.readConfig('shop');
     assert.equal(values['KEY'], 'earlier');
@@ -169,7 +169,7 @@ describe('Writing deis.jsonc', () => {
     assert.deepEqual(cluster.records, []);
 
     computer.remove('deis.jsonc');
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     await computer.deploy();
     assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), false);
   });

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/appRecord';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { showPlan } from '../../../src/ui/deploy/forApiCaller';
 import { answering, askedIn, CLUSTER, CONTEXT, textOf } from './computer';
 import { BROKEN, CRASHES } from './memoryCluster';
 import { API, APPLY, CODE, deployed, Dockerfile, fileOf, open, PAGES, withEnv } from './declaredSite';
@@ -79,7 +79,7 @@ describe('An edit of deis.jsonc', () => {
     const { cluster, computer, settings } = await deployed(t);
     const { JWT_SECRET, PGHOST } = await computer.readConfig('shop-api');
     computer.write(fileOf({ public: undefined, database: undefined, env: {} }));
-    const text = textOf(await computer.deployAsProgram('shop'));
+    const text = textOf(await computer.deployAsApiCaller('shop'));
 
     for (const expected of [
       /shop-api stays private/,
@@ -91,9 +91,9 @@ describe('An edit of deis.jsonc', () => {
     assert.equal(settings('shop-api').isPrivate, true);
 
     computer.write({ 'deis.jsonc': '{ "apps": { "pages": { "folder": "client" } } }' });
-    assert.match(textOf(await computer.deployAsProgram('shop')), /no longer has shop-api, but that app keeps running/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop')), /no longer has shop-api, but that app keeps running/);
     assert.notEqual(cluster.running('shop-api'), undefined);
-    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop')), '');
   });
 
   it('is applied by a program, which can neither expose a running app nor move it away from its data', async (t) => {
@@ -102,24 +102,24 @@ describe('An edit of deis.jsonc', () => {
     const plan = JSON.stringify(await computer.call(showPlan, { app: 'shop', folder: computer.folder }));
     assert.match(plan, /Run 4 web processes, instead of 2/);
 
-    assert.match(textOf(await computer.deployAsProgram('shop')), /not applied to shop-api.*Make it public/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop')), /not applied to shop-api.*Make it public/);
     assert.deepEqual([settings('shop-api').isPrivate, settings('shop').paths.length], [true, 1]);
     assert.equal(cluster.record('shop-api').scale['web'], 4);
     await computer.deploy('', APPLY());
     assert.deepEqual([settings('shop-api').isPrivate, settings('shop').paths.length], [false, 2]);
 
     computer.write(fileOf(withEnv({ PGHOST: 'db.example.test' })));
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /PGHOST.*"replaceAddress": true/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /PGHOST.*"replaceAddress": true/);
   });
 
   it("can't give one app the place and the data of another", async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write({ 'deis.jsonc': JSON.stringify({ apps: { api: API, pages: PAGES } }) });
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /Put "pages" first again/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /Put "pages" first again/);
 
     computer.write({ ...fileOf(), 'other/Dockerfile': Dockerfile, 'other/code': 'other' });
-    await computer.deployAsProgram('blog-api', 'other', {});
-    assert.match(textOf(await computer.deployAsProgram('blog'), 'error'), /Take over this app/);
+    await computer.deployAsApiCaller('blog-api', 'other', {});
+    assert.match(textOf(await computer.deployAsApiCaller('blog'), 'error'), /Take over this app/);
     assert.equal(cluster.running('blog-api')?.code, 'other');
   });
 
@@ -135,7 +135,7 @@ describe('An edit of deis.jsonc', () => {
     const { computer } = await deployed(t);
     computer.write(fileOf(withEnv({ MODE: { generate: true } })));
     assert.match(
-      textOf(await computer.deployAsProgram('shop')),
+      textOf(await computer.deployAsApiCaller('shop')),
       /shop-api keeps the value of MODE that deis\.jsonc had/,
     );
     assert.equal((await computer.readConfig('shop-api'))['MODE'], 'one');
@@ -162,17 +162,17 @@ describe('An edit of deis.jsonc', () => {
 
   it('loses against an app that has no record, until the window has asked', async (t) => {
     const { cluster, computer } = await open(t, { Dockerfile });
-    await computer.deployAsProgram('shop', '', {});
+    await computer.deployAsApiCaller('shop', '', {});
     await computer.setConfig('shop', { MODE: 'own' });
     computer.write({
       'deis.jsonc': '{ "apps": { "site": { "env": { "MODE": "file" }, "processes": { "web": { "count": 1 } } } } }',
     });
-    for (const shown of [await computer.push('shop'), await computer.deployAsProgram('shop')])
+    for (const shown of [await computer.push('shop'), await computer.deployAsApiCaller('shop')])
       assert.match(textOf(shown), /not applied.*MODE/);
     assert.deepEqual([cluster.running('shop')?.env['MODE'], cluster.record('shop').scale], ['own', { web: 3 }]);
 
     assert.match(textOf(await computer.deployFromRow('shop', answering('Deploy Without Them'))), /Set MODE to "file"/);
-    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop')), '');
     assert.equal(cluster.running('shop')?.env['MODE'], 'own');
   });
 });
@@ -184,7 +184,7 @@ describe('A removed or reverted part of deis.jsonc', () => {
       'deis.jsonc': JSON.stringify({ apps: { api: { folder: 'server', public: false } } }),
       'server/code': 'api',
     });
-    for (const shown of [await computer.push('shop'), await computer.deployAsProgram('shop')])
+    for (const shown of [await computer.push('shop'), await computer.deployAsApiCaller('shop')])
       assert.match(textOf(shown, 'error'), /Put "pages" first again/);
     assert.equal(cluster.running('shop')?.code, '1');
   });
@@ -195,7 +195,7 @@ describe('A removed or reverted part of deis.jsonc', () => {
       Dockerfile,
       'deis.jsonc': JSON.stringify({ apps: { site: {}, jobs } }),
     });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write({ 'deis.jsonc': '{ "apps": { "site": {} } }' });
     assert.equal(textOf(await computer.push('shop-jobs'), 'error'), '');
     assert.deepEqual(cluster.record('shop-jobs').scale, { web: 0, worker: 1 });
@@ -242,7 +242,7 @@ describe('A push with a deis.jsonc', () => {
 
   it('does not ask for an internal name that another copy of the site has', async (t) => {
     const { computer } = await open(t, { ...CODE, ...fileOf({ internalName: 'api' }) });
-    for (const site of ['shop', 'stage']) await computer.deployAsProgram(site);
+    for (const site of ['shop', 'stage']) await computer.deployAsApiCaller(site);
     assert.doesNotMatch(textOf(await computer.push('stage-api')), /not applied/);
   });
 

@@ -23,17 +23,17 @@ async function open(t: TestContext, files: Files) {
 describe('A generated key', () => {
   it('survives every rollback to the time before the file, even one that restores all variables', async (t) => {
     const { cluster, computer } = await open(t, {});
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     const [{ version } = assert.fail()] = cluster.record('shop').releases;
     computer.write(fileOf({ env: { KEY } }));
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     const values = await computer.readConfig('shop');
     assert.deepEqual(Object.keys(values), ['KEY']);
 
     for (const between of [
       () => undefined,
       () => computer.setConfig('shop', { OWN: 'one' }),
-      () => computer.deployAsProgram('shop', '', { port: 80 }),
+      () => computer.deployAsApiCaller('shop', '', { port: 80 }),
     ]) {
       await between();
       await computer.call(rollBack, { app: 'shop', release: version, restoreVariables: true });
@@ -52,14 +52,14 @@ describe('A removed count of 0 web processes', () => {
   const worker = { command: 'work' };
   async function withoutWeb(t: TestContext, site: object = {}) {
     const opened = await open(t, fileOf({ ...site, processes: { web: { count: 0 }, worker } }));
-    await opened.computer.deployAsProgram('shop');
+    await opened.computer.deployAsApiCaller('shop');
     opened.computer.write(fileOf({ ...site, processes: { worker } }));
     return { ...opened, count: () => opened.cluster.record('shop').scale['web'] };
   }
 
   it('starts them at a public address only after a confirmation', async (t) => {
     const { computer, count } = await withoutWeb(t);
-    for (const deploy of [() => computer.push('shop'), () => computer.deployAsProgram('shop')]) {
+    for (const deploy of [() => computer.push('shop'), () => computer.deployAsApiCaller('shop')]) {
       assert.match(textOf(await deploy()), /not applied to shop.*Run 3 web processes/);
       assert.equal(count(), 0);
     }
@@ -73,9 +73,9 @@ describe('A removed count of 0 web processes', () => {
     });
     const { cluster, computer } = await open(t, site({ web: { count: 0 }, worker }));
     const count = () => cluster.record('shop-api').scale['web'];
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(site({ worker }));
-    for (const deploy of [() => computer.push('shop-api'), () => computer.deployAsProgram('shop')]) {
+    for (const deploy of [() => computer.push('shop-api'), () => computer.deployAsApiCaller('shop')]) {
       assert.match(textOf(await deploy()), /not applied to shop-api.*Run 3 web processes/);
       assert.equal(count(), 0);
     }
@@ -102,7 +102,7 @@ describe('A deis.jsonc', () => {
     const { cluster, computer } = await open(t, { 'db/1.sql': 'CREATE TABLE a ();', 'db/seeds/2.sql': 'SELECT 1;' });
     for (const entry of ['db/seed/2.sql', 'db/seeds']) {
       computer.write(fileOf({ database: true, init: { sql: ['db'], skip: ['./db/1.sql', entry] } }));
-      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /line 11\. There is no file db\/seed/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /line 11\. There is no file db\/seed/);
     }
     assert.deepEqual(cluster.records, []);
   });
@@ -121,7 +121,7 @@ describe('A deis.jsonc', () => {
     await computer.deploy('', answering("Don't Run It", 'Edit as File'));
     assert.match(read(computer), /^ *"skip"/m);
     const clone = new Computer(t, cluster, { Dockerfile, ...committed, 'deis.jsonc': read(computer) });
-    assert.equal(textOf(await clone.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await clone.deployAsApiCaller('shop'), 'error'), '');
   });
 
   it('leaves the guessed plan in force if its first release fails', async (t) => {
@@ -132,11 +132,11 @@ describe('A deis.jsonc', () => {
     computer.writesAppFile = false;
     await computer.deploy('', answering('Deploy'));
     computer.write({ ...fileOf({}), [CRASHES]: '' });
-    assert.notEqual(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.notEqual(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
 
     computer.remove('deis.jsonc', CRASHES);
     computer.write(compose('two'));
-    assert.match(textOf(await computer.deployAsProgram('shop')), /^shop has no deis.jsonc.*Compose file.*not applied/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop')), /^shop has no deis.jsonc.*Compose file.*not applied/);
     assert.equal(cluster.running('shop')?.env['MODE'], 'one');
   });
 
@@ -163,8 +163,8 @@ describe('A deis.jsonc', () => {
       'docs/Dockerfile': Dockerfile,
       'deis.jsonc': '{ "apps": { "site": {}, "api": { "folder": "api" } } }',
     });
-    assert.equal(textOf(await computer.deployAsProgram('shop', '', {})), '');
-    assert.equal(textOf(await computer.deployAsProgram('docs', 'docs', {})), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop', '', {})), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('docs', 'docs', {})), '');
     for (const [app, folder, args] of [
       ['shop', '', { port: 80 }],
       ['shop', '', { dockerfile: 'Dockerfile' }],
@@ -172,9 +172,9 @@ describe('A deis.jsonc', () => {
       ['shop-api', 'api', {}],
       ['other', 'api', { plan: true }],
     ] as const)
-      assert.match(textOf(await computer.deployAsProgram(app, folder, args), 'output'), /deis\.jsonc was not applied/);
+      assert.match(textOf(await computer.deployAsApiCaller(app, folder, args), 'output'), /deis\.jsonc was not applied/);
 
     computer.write({ 'deis.jsonc': 'wrong' });
-    assert.equal(textOf(await computer.deployAsProgram('shop-api', 'api', {}), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop-api', 'api', {}), 'error'), '');
   });
 });

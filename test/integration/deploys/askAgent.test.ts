@@ -148,7 +148,7 @@ describe('Ask Coding Agent', () => {
       'jobs/secrets.env': `KEY: ${plant()}`,
     });
     const folder = vscode.Uri.file(computer.folder);
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     await computer.setConfig('shop', { TOKEN: stored });
     await computer.setConfig('shop-jobs', { TOKEN: ofOtherApp });
     const printed = planted.map((secret) => Buffer.from(secret).toString('base64'));

@@ -13,22 +13,22 @@ describe('The key of an app with data', () => {
   it('is not changed by a program, and the window says first that the app would start empty', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write(fileOf({ pages, backend: API }));
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
     assert.equal(cluster.records.length, 2);
 
     const shown = await computer.deploy('', APPLY());
     assert.match(textOf(shown, 'dialog').split('\n')[1] ?? '', /^shop-backend: It would start empty.*shop-api/);
     assert.match(textOf(shown), /no longer has shop-api/);
     assert.doesNotMatch(textOf(shown), /Destroy/);
-    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop')), '');
   });
 
   it('is missed too if it was the first, and another app takes its place', async (t) => {
     const api = { folder: 'server', database: true, env: { KEY: { generate: true } } };
     const { computer } = await open(t, { ...CODE, ...fileOf({ site: api }) });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(fileOf({ web: { folder: 'client' }, api }));
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-api.*start empty.*put it first/);
 
     const said = textOf(await computer.deployFromRow('shop', APPLY()));
     assert.match(said, /no longer has the database, but shop keeps it/);
@@ -38,9 +38,9 @@ describe('The key of an app with data', () => {
   it('is missed if both apps are stages of one Dockerfile', async (t) => {
     const api = { stage: 'api', database: true };
     const { computer } = await open(t, { Dockerfile: STAGES, ...fileOf({ site: api }) });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(fileOf({ web: { stage: 'pages' }, api }));
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-api.*start empty.*put it first/);
   });
 
   const starting = (command: string) => ({ database: true, processes: { web: { command } } });
@@ -51,18 +51,18 @@ describe('The key of an app with data', () => {
   ] as const)
     it(`is missed if both apps have a store and one Dockerfile, and differ by their ${sign}`, async (t) => {
       const { computer } = await open(t, { Dockerfile: STAGES, ...fileOf({ site: api }) });
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       computer.write(fileOf({ web, api }));
-      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-api.*start empty.*put it first/);
       computer.write(fileOf({ site: api, web, twin: api }));
-      assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /empty/);
+      assert.doesNotMatch(textOf(await computer.deployAsApiCaller('shop')), /empty/);
     });
 
   it('is named by a push to its app, which does not say that the file is missing', async (t) => {
     const { computer } = await deployed(t);
     computer.write(fileOf({ pages: { folder: 'client' } }));
     const before = await computer.push('shop-api');
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write({ 'server/code': '2' });
     for (const shown of [before, await computer.push('shop-api')]) {
       assert.equal(textOf(shown, 'error'), '');
@@ -76,7 +76,7 @@ describe('The key of an app with data', () => {
   it('brings no advice to destroy the data from a push if its code has moved to another key', async (t) => {
     const api = { folder: 'server', database: true };
     const { computer } = await open(t, { ...CODE, ...fileOf({ site: api, other: { folder: 'client' } }) });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(fileOf({ site: { folder: 'client' }, other: api }));
     const said = textOf(await computer.push('shop'));
     assert.match(said, /no longer has the database, but shop keeps it/);
@@ -86,10 +86,10 @@ describe('The key of an app with data', () => {
   it('is missed after a deploy without it, and if a running app takes over its code', async (t) => {
     const { computer } = await deployed(t);
     computer.write(fileOf({ pages: { folder: 'client' } }));
-    assert.match(textOf(await computer.deployAsProgram('shop')), /no longer has shop-api.*Destroy App/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop')), /no longer has shop-api.*Destroy App/);
     for (const apps of [{ pages, backend: API }, { pages: { folder: 'server', database: true } }]) {
       computer.write(fileOf(apps));
-      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /start empty/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /start empty/);
     }
   });
 
@@ -99,7 +99,7 @@ describe('The key of an app with data', () => {
       ...fileOf({ pages, backend: { ...API, folder: 'back' } }),
       'back/Dockerfile': CODE['server/Dockerfile'],
     });
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
     assert.equal(cluster.records.length, 2);
 
     const shown = await computer.deploy('', APPLY());
@@ -114,10 +114,10 @@ describe('The key of an app with data', () => {
   }))
     it(`is missed if one app with ${before} is split into two folders`, async (t) => {
       const { cluster, computer } = await open(t, { Dockerfile: STAGES, ...files });
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       computer.checkOut({ ...CODE, ...fileOf({ site: PAGES, api: { folder: 'server', database: true } }) });
 
-      const refusal = textOf(await computer.deployAsProgram('shop'), 'error');
+      const refusal = textOf(await computer.deployAsApiCaller('shop'), 'error');
 
       assert.match(refusal, /shop-api.*start empty, because the database and the Redis of shop stay/);
       assert.equal(cluster.records.length, 1);
@@ -126,14 +126,14 @@ describe('The key of an app with data', () => {
   it('is not missed if another app gets a store beside it', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write(fileOf({ pages: { ...PAGES, redis: true }, api: API, jobs: { folder: 'server', database: true } }));
-    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop')), '');
     assert.equal(cluster.records.length, 3);
   });
 
-  for (const by of ['push', 'deployAsProgram'] as const)
+  for (const by of ['push', 'deployAsApiCaller'] as const)
     it(`brings no such advice from ${by} if the first app has another key and other code`, async (t) => {
       const { computer } = await open(t, { ...CODE, ...fileOf({ site: { folder: 'server', database: true } }) });
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       computer.write(fileOf({ web: { folder: 'client' } }));
       const said = textOf(await computer[by]('shop'));
       assert.match(said, /no longer has the database, but shop keeps it/);
@@ -143,9 +143,9 @@ describe('The key of an app with data', () => {
   it('may change for the first app, and for an app without data', async (t) => {
     const first = { folder: 'server', database: true };
     const { cluster, computer } = await open(t, { ...CODE, ...fileOf({ site: first, docs: { folder: 'client' } }) });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(fileOf({ main: first, jobs: { folder: 'server' }, manual: { folder: 'client' } }));
-    assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /empty/);
+    assert.doesNotMatch(textOf(await computer.deployAsApiCaller('shop')), /empty/);
     assert.equal(cluster.records.length, 4);
   });
 });

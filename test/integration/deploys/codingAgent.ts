@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { appCommands } from '../../../src/ui/apps/commands';
 import type { Command, Services } from '../../../src/ui/calls/services';
 import { stuckFolders } from '../../../src/ui/calls/stuck';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { showPlan } from '../../../src/ui/deploy/forApiCaller';
 import { readCall } from '../../../src/ui/target';
 import { askCodingAgent } from '../../../src/ui/tools/askAgent';
 import { createTool } from '../../../src/ui/tools/tools';

@@ -21,7 +21,7 @@ async function team(t: TestContext, place = '') {
 
 const WAYS = {
   push: (who: Computer) => who.pushCommit('shop', 'HEAD'),
-  deploy: (who: Computer) => who.deployAsProgram('shop'),
+  deploy: (who: Computer) => who.deployAsApiCaller('shop'),
 };
 
 for (const [way, release] of Object.entries(WAYS))
@@ -43,11 +43,11 @@ for (const [way, release] of Object.entries(WAYS))
 
     it('a program deploys that clone only with "force"', async (t) => {
       const { cluster, ann, live, lacks } = await overtaken(t);
-      const error = textOf(await ann.deployAsProgram('shop', '', {}), 'error');
+      const error = textOf(await ann.deployAsApiCaller('shop', '', {}), 'error');
       assert.match(error, lacks);
       assert.match(error, /Pull .*"force": true/);
       assert.deepEqual([live(), cluster.builds], ['bob', 2]);
-      assert.match(textOf(await ann.deployAsProgram('shop', '', { force: true }), 'output'), lacks);
+      assert.match(textOf(await ann.deployAsApiCaller('shop', '', { force: true }), 'output'), lacks);
       assert.equal(live(), 'first');
     });
 
@@ -77,7 +77,7 @@ for (const [way, release] of Object.entries(WAYS))
         const { cluster, ann, bob, live } = await team(t);
         bob.commit({ code: 'bob' });
         cluster.before(request, () => release(bob));
-        assert.match(textOf(await ann.deployAsProgram('shop'), 'error'), /has had another deploy/);
+        assert.match(textOf(await ann.deployAsApiCaller('shop'), 'error'), /has had another deploy/);
         assert.equal(live(), 'bob');
       });
   });
@@ -88,7 +88,7 @@ describe("A program's deploy after a branch was deployed from a folder, and then
     const branch = ann.commit({ code: 'branch' });
     await WAYS.deploy(ann);
     bob.commit({ code: 'squashed' });
-    assert.match(textOf(await bob.deployAsProgram('shop', '', {})), new RegExp(`does not contain commit ${branch}`));
+    assert.match(textOf(await bob.deployAsApiCaller('shop', '', {})), new RegExp(`does not contain commit ${branch}`));
     assert.equal(live(), 'squashed');
   });
 });
@@ -117,7 +117,7 @@ describe('A deploy from the window', () => {
   it("asks before it replaces a colleague's uncommitted changes, which a push mentions", async (t) => {
     const { ann, bob } = await team(t);
     bob.write({ code: 'hotfix' });
-    await bob.deployAsProgram('shop');
+    await bob.deployAsApiCaller('shop');
     assert.match(textOf(await ann.deploy(), 'dialog'), /uncommitted changes from another clone/);
     assert.match(textOf(await ann.push('shop')), /uncommitted changes[^]*Released/);
   });

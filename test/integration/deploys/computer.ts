@@ -269,7 +269,7 @@ export class Computer {
     return command(this.#services, readCall({ cluster: CLUSTER, ...args }));
   }
 
-  async deployAsProgram(app: string, name = '', args: object = { plan: true }): Promise<Shown[]> {
+  async deployAsApiCaller(app: string, name = '', args: object = { plan: true }): Promise<Shown[]> {
     return await this.#watch(async () => {
       const result = await this.call(deployApp, { app, folder: path.join(this.folder, name), ...args });
       for (const text of (result as { warnings?: string[] }).warnings ?? []) this.#note('output', text);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
-import { requireOrderOnNodes } from '../../../src/core/model/cluster/diskLoss';
+import { requireConsentOnNodes } from '../../../src/core/model/cluster/diskLoss';
 import { appSettings } from '../../../src/ui/apps/appSettings';
 import { rollBack } from '../../../src/ui/apps/rollBack';
 import { scaleApp } from '../../../src/ui/apps/scale';
@@ -122,9 +122,9 @@ describe('The data on the disks of processes', () => {
       await assert.rejects(warningOf(command, args), /shop\.db.*"eraseData": true/);
       assert.match(await warningOf(command, { ...args, eraseData: true }), ERASES);
     }
-    assert.match(textOf(await computer.deployAsProgram('shop', '', {}), 'error'), /shop\.db.*"eraseData": true/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop', '', {}), 'error'), /shop\.db.*"eraseData": true/);
     assert.equal(code(), 'old');
-    assert.match(textOf(await computer.deployAsProgram('shop', '', { eraseData: true })), ERASES);
+    assert.match(textOf(await computer.deployAsApiCaller('shop', '', { eraseData: true })), ERASES);
     assert.equal(code(), 'new');
     await assertNeedsOrder(rollBack, { release: 1 });
     assert.equal(code(), 'old');
@@ -161,7 +161,7 @@ describe('The data on the disks of processes', () => {
     await computer.deploy();
     assert.equal(code(), 'new');
     computer.write({ code: 'newer' });
-    await computer.deployAsProgram('shop', '', {});
+    await computer.deployAsApiCaller('shop', '', {});
     assert.equal(code(), 'newer');
   });
 
@@ -173,10 +173,10 @@ describe('The data on the disks of processes', () => {
     ];
     const cluster = { appWarnings: [{ ...DATABASE, app: 'shop' }], processes };
     for (const node of ['deis-1', undefined]) {
-      assert.throws(() => requireOrderOnNodes(cluster, node, false), /shop keeps .*"eraseData": true/);
-      assert.match(requireOrderOnNodes(cluster, node, true)?.warning ?? '', /shop keeps/);
+      assert.throws(() => requireConsentOnNodes(cluster, node, false), /shop keeps .*"eraseData": true/);
+      assert.match(requireConsentOnNodes(cluster, node, true)?.warning ?? '', /shop keeps/);
     }
-    for (const node of ['deis-2', 'dead']) assert.equal(requireOrderOnNodes(cluster, node, false), undefined);
+    for (const node of ['deis-2', 'dead']) assert.equal(requireConsentOnNodes(cluster, node, false), undefined);
   });
 
   it('stops Update Nodes for a program', async (t) => {

@@ -41,7 +41,7 @@ async function shop(t: TestContext) {
 describe('A wildcard', () => {
   it('is listed, but is no address, no primary domain and no host for the health check', async (t) => {
     const { cluster, computer, stdoutOf } = await shop(t);
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.match(await stdoutOf('apps'), /ADDRESS +NOTES\n.*http:\/\/shop\.example\.test +\*\.shop\.test/);
     assert.match(await stdoutOf('info'), /^Address: http:\/\/shop\.example\.test\nWildcards: \*\.shop\.test$/m);
     assert.equal(cluster.record('shop').checkHost, `shop.${DOMAIN}`);
@@ -101,7 +101,7 @@ describe('A domain', () => {
 
   it('that will only redirect says so, and the primary domain is listed first', async (t) => {
     const { computer, deis, stdoutOf } = await shop(t);
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     for (const domain of ['a.test', 'z.test']) await stdoutOf(`domains:add ${domain}`);
     await computer.call(appSettings, { app: 'shop', primaryDomain: 'z.test' });
     const redirects = /b\.test will only redirect to the primary domain z\.test/;

@@ -26,7 +26,7 @@ for (const [writesAppFile, how] of WAYS) {
       const { computer, applied } = site;
       assert.deepEqual(site.first.applied, ['001_users.sql']);
       computer.write(LATER);
-      const shown = await computer.deployAsProgram('shop', '', { sql: 'skip' });
+      const shown = await computer.deployAsApiCaller('shop', '', { sql: 'skip' });
       assert.match(textOf(shown), /has not applied .*reset.sql.*may undo/);
       const question = textOf(await site.deployQuickly(), 'dialog');
       assert.match(question, /reset.sql: DROP SCHEMA public CASCADE\n[^]*seed.sql: TRUNCATE users\n/);
@@ -79,7 +79,7 @@ for (const [writesAppFile, how] of WAYS) {
         const place = folder || 'migrations/';
         site.computer.write({ [`${place}002_phone.sql`]: Object.values(PHONE).join() });
         const line = new RegExp(`Add "${place}" to the end of "sql"`);
-        for (const way of [() => site.computer.push('shop'), () => site.computer.deployAsProgram('shop')])
+        for (const way of [() => site.computer.push('shop'), () => site.computer.deployAsApiCaller('shop')])
           assert.match(textOf(await way(), 'error'), /has not got \S*002_phone.sql/);
         assert.match(textOf(await site.deploy(CHOOSE, '002'), 'dialog'), line);
         assert.deepEqual([site.applied, askedAboutSql(await site.deploy())], [['002_phone.sql'], []]);
@@ -108,7 +108,7 @@ for (const [writesAppFile, how] of WAYS) {
       const { computer } = await deployWithSql(t, { 'migrations/001_a/up.sql': SCHEMA['schema.sql'] }, writesAppFile);
       const text = 'CREATE TABLE tags (id int, at datetime);';
       computer.write({ 'migrations/002_b/up.sql': text, '003_tags.sql': text });
-      const shown = textOf(await computer.deployAsProgram('shop', '', { sql: 'skip' }));
+      const shown = textOf(await computer.deployAsApiCaller('shop', '', { sql: 'skip' }));
       for (const name of ['002_b/up.sql', '003_tags.sql']) assert.ok(shown.includes(name), name);
     });
 

@@ -87,9 +87,9 @@ describe('A second app from another Dockerfile of the folder', () => {
       'Dockerfile.docs': Dockerfile,
       ...files,
     });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     async function builtAgain(app: string): Promise<string | undefined> {
-      assert.equal(textOf(await computer.deployAsProgram(app), 'error'), '');
+      assert.equal(textOf(await computer.deployAsApiCaller(app), 'error'), '');
       return (await computer.core.plans.read(CLUSTER, app, CONTEXT)).origin?.dockerfile;
     }
     return { computer, builtAgain };
@@ -115,12 +115,12 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
 
   it('saves no file, which the next deploy would apply to the first copy', async (t) => {
     const { computer } = await open(t, { Dockerfile, ...withValues('MODE: live') });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write(withValues('MODE: sandbox'));
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
 
     const shown = await computer.deployFromRow('staging', answering('Deploy', 'Deploy as Staging Copy'));
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
 
     assert.match(textOf(shown, 'dialog'), /The plan will not be saved/);
     assert.ok(shown.every(({ choices }) => !choices.includes('Edit as File')));
@@ -177,7 +177,7 @@ describe('The subfolder of an app that the deis.jsonc above keeps private', () =
   for (const [how, more] of Object.entries({ 'with a plan': { plan: true }, 'without a plan': {} }))
     it(`is refused to a program ${how}`, async (t) => {
       const { cluster, computer } = await open(t, { ...CODE, ...fileOf() });
-      const shown = await computer.deployAsProgram('api', 'server', more);
+      const shown = await computer.deployAsApiCaller('api', 'server', more);
       assert.match(textOf(shown, 'error'), /keeps this folder's app private/);
       assert.deepEqual(cluster.records, []);
     });

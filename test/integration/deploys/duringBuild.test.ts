@@ -35,7 +35,7 @@ async function building(t: TestContext, work: (agent: Agent) => Promise<unknown>
   const computer = new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]' });
   for (const code of ['one', 'two']) {
     computer.write({ code });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
   }
   const [, node] = cluster.nodes.nodes;
   const { builder } = node.agent;

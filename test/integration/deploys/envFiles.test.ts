@@ -71,7 +71,7 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
       const { values } = await deploy(t, files, answering('Deploy with .env', 'typed', 'typed', 'typed'));
       assert.deepEqual(values, { DB_PW: 'typed', ADMINPASS: 'typed', SMTP_PASSWORD_2: 'typed', BYPASS: 'a' });
       const { computer } = await open(t, { Dockerfile, '.dockerignore': '.env*\n', ...files });
-      assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+      assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
     });
 
     it('leave out a debug switch that has a list or a level', async (t) => {

@@ -8,7 +8,7 @@ import { openTerminal } from './terminal';
 
 it('deis info says that the processes of a failed change still serve', async (t) => {
   const cluster = await MemoryCluster.start(t);
-  await new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n' }).deployAsProgram('shop');
+  await new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n' }).deployAsApiCaller('shop');
   const { nodes, node, stdoutOf } = await openTerminal(cluster);
   assert.doesNotMatch(await stdoutOf('info'), /still serve/);
   node.report.containers = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 2, state: 'up' }];

@@ -19,7 +19,7 @@ async function shop(t: TestContext, files: Files = {}) {
   return {
     cluster,
     computer,
-    deploy: () => computer.deployAsProgram('shop'),
+    deploy: () => computer.deployAsApiCaller('shop'),
     fail(type: string, times: number, status = CRASH): void {
       cluster.nodes.swarm.onTask = (task) => {
         if (task.Spec.ContainerSpec.Labels[LABEL.type] === type && times-- > 0) task.Status = status;

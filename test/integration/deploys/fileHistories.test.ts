@@ -187,12 +187,12 @@ class History {
     const isFirstSecret = branch.generates && !(SECRET in lines) && !(SECRET in before);
     // A push can't generate a value.
     const pushes = isFirstSecret ? [] : (['push', 'push'] as const);
-    const by = this.#pick([...pushes, 'program', 'first button', 'Apply and Deploy'] as const);
+    const by = this.#pick([...pushes, 'apiCaller', 'first button', 'Apply and Deploy'] as const);
     const user = ({ kind, choices }: Shown) =>
       kind === 'dialog' ? (choices.find((choice) => choice === by) ?? choices[0]) : undefined;
     computer.write(fileWith(siteOf(branch)));
-    const ways = { push: () => computer.push(app), program: () => computer.deployAsProgram(app) };
-    const shown = await (by === 'push' || by === 'program' ? ways[by]() : computer.deployFromRow(app, user));
+    const ways = { push: () => computer.push(app), apiCaller: () => computer.deployAsApiCaller(app) };
+    const shown = await (by === 'push' || by === 'apiCaller' ? ways[by]() : computer.deployFromRow(app, user));
     this.log.push(`${by}: ${JSON.stringify(branch)} as ${app}, v${this.#versionOf(app)}`, textOf(shown));
     assert.equal(textOf(shown, 'error'), '');
 
@@ -238,7 +238,7 @@ describe('A history of one file under two names replaces nothing of the user wit
     it(`with seed ${seed}`, async (t) => {
       const first = { env: { PAY_URL: 'one' }, workers: 1, generates: seed % 3 !== 0, migrates: true };
       const { cluster, computer } = await staging(t, siteOf(first));
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       const history = new History(cluster, computer, createRandom(seed), first);
       for (let step = 0; step < STEPS; step++)
         await history.step().catch((error: Error) => assert.fail(`${error.message}\n${history.log.join('\n')}`));

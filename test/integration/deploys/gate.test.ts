@@ -86,7 +86,7 @@ const CASES: Record<Exclude<RuleCode, 'workRuns'>, Case> = {
   unfinishedInit: {
     async arrange(shop) {
       Object.assign(await addTables(shop, { command: 'create' }), { tables: 0, scriptCode: 1 });
-      await shop.computer.deployAsProgram('shop');
+      await shop.computer.deployAsApiCaller('shop');
     },
     cause: /"create" of "init" has not finished/,
     button: 'Deploy Without',
@@ -111,7 +111,7 @@ const messageOf = (result: Promise<unknown>) => result.then(() => '', String);
 
 const WITH_OPTIONS: Record<string, Send> = {
   'the API (deploy)': async ({ computer }, _, refusal) =>
-    textOf(await computer.deployAsProgram('shop', '', argumentIn(refusal)), 'error'),
+    textOf(await computer.deployAsApiCaller('shop', '', argumentIn(refusal)), 'error'),
   'the API (variables)': ({ computer }, { values }, refusal) =>
     messageOf(computer.call(setConfig, { app: 'shop', values, ...argumentIn(refusal) })),
   async 'a push'({ computer }, _, refusal = '') {

@@ -28,14 +28,14 @@ const CAUSE = /The output reports "Error: no luck with \[hidden\]" at shop\/mail
 async function shop(t: TestContext, files: Files = {}) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n', ...files });
-  await computer.deployAsProgram('shop');
+  await computer.deployAsApiCaller('shop');
   await computer.setConfig('shop', VALUES);
   return { cluster, computer };
 }
 
 const WAYS = {
   push: (computer: Computer) => computer.push('shop'),
-  deploy: (computer: Computer) => computer.deployAsProgram('shop'),
+  deploy: (computer: Computer) => computer.deployAsApiCaller('shop'),
 };
 
 for (const [way, release] of Object.entries(WAYS))

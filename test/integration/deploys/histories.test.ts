@@ -46,9 +46,9 @@ class History {
 
   async begin(): Promise<void> {
     const computer = this.#pull();
-    await computer.deployAsProgram('shop');
-    await computer.deployAsProgram('admin', 'admin');
-    await computer.deployAsProgram('docs', '', { dockerfile: 'Dockerfile.docs' });
+    await computer.deployAsApiCaller('shop');
+    await computer.deployAsApiCaller('admin', 'admin');
+    await computer.deployAsApiCaller('docs', '', { dockerfile: 'Dockerfile.docs' });
     assert.deepEqual(
       PARTS.map((part) => this.cluster.running(APPS[part])?.dockerfile),
       PARTS.map((part) => this.project.buildOf(part).dockerfile),
@@ -145,11 +145,11 @@ class History {
       async () => ({
         title: `A program deploys ${main}`,
         deploys,
-        shown: await computer.deployAsProgram(APPS[main], place),
+        shown: await computer.deployAsApiCaller(APPS[main], place),
       }),
       async () => ({
         title: `A program deploys only ${part}`,
-        shown: await computer.deployAsProgram(APPS[part], '', {}),
+        shown: await computer.deployAsApiCaller(APPS[part], '', {}),
       }),
       async () => ({ title: `Push ${part}`, deploys: [part], isPush: true, shown: await computer.push(APPS[part]) }),
       async () => {

@@ -21,7 +21,7 @@ describe('An .env file that git ignores', () => {
     computer.git('add', '--force', '.env.production');
     for (const deploy of [
       () => computer.deploy('', answering('Deploy')),
-      () => computer.deployAsProgram('plain', '', {}),
+      () => computer.deployAsApiCaller('plain', '', {}),
     ]) {
       assert.equal(await errorOf(deploy()), '');
       assert.deepEqual(envFilesIn(cluster.sent), ['.env.example', '.env.production']);
@@ -45,7 +45,7 @@ describe('An .env file that git ignores', () => {
       ['COPY * .* private ./', ['.env.example']],
     ] as const) {
       computer.write({ Dockerfile: dockerfileWith(steps) });
-      assert.equal(await errorOf(computer.deployAsProgram('shop')), '');
+      assert.equal(await errorOf(computer.deployAsApiCaller('shop')), '');
       assert.deepEqual(envFilesIn(cluster.sent), sent, steps);
     }
   });
@@ -54,7 +54,7 @@ describe('An .env file that git ignores', () => {
     const lines = 'NAME=Shop\nVITE_TITLE="${NAME} #1"\n';
     const Dockerfile = dockerfileWith('RUN npm run build');
     const { cluster, computer } = await open(t, { ...APP, ...FILE, Dockerfile, '.env': `KEY=secret\n${lines}` });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.equal(cluster.sent.get('.env'), lines);
   });
 });
@@ -62,7 +62,7 @@ describe('An .env file that git ignores', () => {
 describe('An .env file that git neither ignores nor tracks', () => {
   const files = { Dockerfile: dockerfileWith(), '.env': 'KEY=secret', '.env.production': 'A=1' };
   async function sentBy({ cluster, computer }: Awaited<ReturnType<typeof open>>): Promise<string[]> {
-    assert.equal(await errorOf(computer.deployAsProgram('shop', '', {})), '');
+    assert.equal(await errorOf(computer.deployAsApiCaller('shop', '', {})), '');
     return [...cluster.sent.keys()].filter((name) => name.includes('.env'));
   }
 
@@ -93,7 +93,7 @@ describe('An app whose image has such a file', () => {
   async function running(t: TestContext, files: Files = {}) {
     const { cluster, computer } = await open(t, { ...APP, ...files });
     cluster.forgets = 'isWithoutEnvFiles';
-    await computer.deployAsProgram('shop', '', {});
+    await computer.deployAsApiCaller('shop', '', {});
     cluster.forgets = undefined;
     computer.workspace.clear();
     await computer.setConfig('shop', { SET: 'new' });
@@ -124,7 +124,7 @@ describe('An app whose image has such a file', () => {
       cluster.forgets = forgets;
       await computer.deploy('', choosing('Deploy Without'));
       const next = forgets === undefined ? new Computer(t, cluster, { ...APP, ...FILE, '.env': ENV }) : computer;
-      assert.equal(await errorOf(next.deployAsProgram('shop')), '');
+      assert.equal(await errorOf(next.deployAsApiCaller('shop')), '');
       assert.deepEqual([cluster.builds, await computer.readConfig('shop')], [3, { SET: 'new' }]);
     }
   });
@@ -135,7 +135,7 @@ describe('An app whose image has such a file', () => {
     await computer.deploy('', choosing('Store'));
     await computer.rollBack('shop', old);
     assert.deepEqual(await computer.readConfig('shop'), { SET: 'new' });
-    assert.match(await errorOf(computer.deployAsProgram('shop')), /would lose these variables: PAY_KEY, COLOUR\./);
+    assert.match(await errorOf(computer.deployAsApiCaller('shop')), /would lose these variables: PAY_KEY, COLOUR\./);
   });
 
   it('keeps a list that names this computer beside a real host', async (t) => {
@@ -147,23 +147,23 @@ describe('An app whose image has such a file', () => {
 
   it('stops a program until the values are set', async (t) => {
     const { cluster, computer } = await running(t);
-    assert.match(await errorOf(computer.deployAsProgram('shop', '', {})), /PAY_KEY, COLOUR.*"dropEnvFile": true/);
+    assert.match(await errorOf(computer.deployAsApiCaller('shop', '', {})), /PAY_KEY, COLOUR.*"dropEnvFile": true/);
     assert.equal(cluster.builds, 1);
     await computer.setConfig('shop', { PAY_KEY: 'live', COLOUR: 'red' });
-    assert.equal(await errorOf(computer.deployAsProgram('shop', '', {})), '');
+    assert.equal(await errorOf(computer.deployAsApiCaller('shop', '', {})), '');
   });
 
   it('stops a program at a line that cannot be read, unless it drops the file', async (t) => {
     const { computer } = await running(t);
     computer.write({ '.env': 'A=1\nB="open' });
-    assert.match(await errorOf(computer.deployAsProgram('shop', '', {})), /\.env can't be read\. Line 2 /);
-    assert.equal(await errorOf(computer.deployAsProgram('shop', '', { dropEnvFile: true })), '');
+    assert.match(await errorOf(computer.deployAsApiCaller('shop', '', {})), /\.env can't be read\. Line 2 /);
+    assert.equal(await errorOf(computer.deployAsApiCaller('shop', '', { dropEnvFile: true })), '');
   });
 
   it('is pushed as ever, and then has no such file', async (t) => {
     const { computer } = await running(t);
     assert.equal(await errorOf(computer.push('shop')), '');
-    assert.equal(await errorOf(computer.deployAsProgram('shop', '', {})), '');
+    assert.equal(await errorOf(computer.deployAsApiCaller('shop', '', {})), '');
   });
 });
 
@@ -179,13 +179,13 @@ describe('A generated static site', () => {
       const { cluster, computer } = await published(t, { 'index.html': '', ...own });
       const later = { 'credentials.json': '', 'notes/a.txt': '', 'img/raw/a.png': '', 'img/b.png': '' };
       computer.write({ ...later, '.gitignore': 'credentials.json\nnotes/', 'img/.gitignore': 'raw' });
-      assert.equal(await errorOf(computer.deployAsProgram('shop')), '');
+      assert.equal(await errorOf(computer.deployAsApiCaller('shop')), '');
       assert.deepEqual(
         Object.keys(later).filter((name) => cluster.sent.has(name)),
         ['img/b.png'],
       );
       computer.write({ '.dockerignore': '*.md\n!notes\n' });
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       assert.deepEqual([cluster.sent.has('notes/a.txt'), cluster.sent.has('credentials.json')], [true, false]);
     });
 
@@ -193,7 +193,7 @@ describe('A generated static site', () => {
     const built = { 'dist/index.html': '', 'dist/lib/a.js': '', 'dist/CNAME': '' };
     const { cluster, computer } = await published(t, { ...built, '.gitignore': 'dist\n*.js' });
     computer.write({ 'dist/key.pem': '', '.gitignore': 'dist\n*.js\n*.pem' });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.deepEqual(
       [...cluster.sent.keys()].filter((name) => /^dist\/.*[.A-Z]/.test(name)).sort(),
       Object.keys(built).sort(),
@@ -205,7 +205,7 @@ describe('A generated static site', () => {
   it('is refused at once if it has a password for another server', async (t) => {
     const { cluster, computer } = await open(t, { 'index.html': '', ...PASSWORD });
     assert.match(textOf(await computer.deploy(), 'dialog'), /admin\/\.htaccess protects/);
-    assert.match(await errorOf(computer.deployAsProgram('shop')), /admin\/\.htaccess protects/);
+    assert.match(await errorOf(computer.deployAsApiCaller('shop')), /admin\/\.htaccess protects/);
     assert.deepEqual([cluster.builds, readdirSync(computer.folder).includes('Dockerfile')], [0, false]);
   });
 
@@ -217,7 +217,7 @@ describe('A generated static site', () => {
   }))
     it(`is refused if ${file} keeps visitors out`, async (t) => {
       const { cluster, computer } = await open(t, { 'index.html': '', 'admin/index.html': '', [file]: text });
-      assert.match(await errorOf(computer.deployAsProgram('shop')), new RegExp(`${file} protects`));
+      assert.match(await errorOf(computer.deployAsApiCaller('shop')), new RegExp(`${file} protects`));
       assert.equal(cluster.builds, 0);
     });
 
@@ -225,10 +225,10 @@ describe('A generated static site', () => {
     const usual = '<FilesMatch "\\.bak$">\nRequire all denied\n</FilesMatch>\n# Require valid-user';
     const { cluster, computer } = await published(t, { 'index.html': '', '.htaccess': usual });
     computer.write(PASSWORD);
-    for (const deploy of [() => computer.deploy(), () => computer.deployAsProgram('shop'), () => computer.push('shop')])
+    for (const deploy of [() => computer.deploy(), () => computer.deployAsApiCaller('shop'), () => computer.push('shop')])
       assert.match(await errorOf(deploy()), /admin\/\.htaccess protects pages .* \.dockerignore/);
     computer.write({ '.dockerignore': 'admin' });
-    assert.equal(await errorOf(computer.deployAsProgram('shop')), '');
+    assert.equal(await errorOf(computer.deployAsApiCaller('shop')), '');
     assert.equal(cluster.builds, 2);
   });
 });

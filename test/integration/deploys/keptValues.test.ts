@@ -20,7 +20,7 @@ const GENERATE = { generate: true };
 const withValues = (env: object): object => ({ ...MAIN, env });
 const firstButton: User = ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined);
 
-for (const by of ['push', 'program'] as const)
+for (const by of ['push', 'apiCaller'] as const)
   describe(`A deploy by a ${by}`, () => {
     it('keeps a value that was set, changed or removed, and names it', async (t) => {
       const { computer, release } = await staging(t, withValues({ PAY_URL: LIVE, HOOK: 'a', MODE: 'a' }));
@@ -250,8 +250,8 @@ describe('A count in the file', () => {
 
     await scale({ worker: 0 });
     assert.match(await release('push', workers(3)), /worker processes were scaled to 0.*ps:scale/);
-    await release('program', {});
-    await release('program', workers(4));
+    await release('apiCaller', {});
+    await release('apiCaller', workers(4));
     assert.equal(counts()['worker'], 0);
 
     await release('push', workers(0));

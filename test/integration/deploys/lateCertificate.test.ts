@@ -84,7 +84,7 @@ async function start(t: TestContext) {
       node.program = { output: '', code: 0 };
       await cluster.nodes.pass(40);
     },
-    deploy: async () => assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), ''),
+    deploy: async () => assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), ''),
     described: async () => describeCertificate(await cluster.onAgent(() => readState()), NAME, Date.now()),
     orders: () => node.commands.filter((command) => command.endsWith(`issue ${NAME}`)).length,
   };

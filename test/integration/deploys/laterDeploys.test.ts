@@ -19,7 +19,7 @@ const WITH_API = { Dockerfile, 'api/Dockerfile': Dockerfile, ...code(1), ...comp
 async function deployed(t: TestContext, files: Files) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, files);
-  assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+  assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
   const clone = (more: Files = {}) => new Computer(t, cluster, { ...files, ...more });
   const codes = () => ['shop', 'shop-api'].map((app) => cluster.running(app)?.code);
   return { cluster, computer, clone, codes, env: (app = 'shop') => cluster.running(app)?.env ?? {} };
@@ -59,10 +59,10 @@ describe('A deploy of several apps', () => {
     const { cluster, computer, codes } = await deployed(t, WITH_API);
     computer.write(code(2));
     cluster.losesConnectionIn = 'prepareArchive';
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /No app of the folder runs the new code/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /No app of the folder runs the new code/);
     cluster.losesConnectionIn = 'releasePrepared';
 
-    const said = textOf(await computer.deployAsProgram('shop'), 'error');
+    const said = textOf(await computer.deployAsApiCaller('shop'), 'error');
 
     assert.deepEqual(codes(), ['site 2', 'api 2']);
     assert.doesNotMatch(said, /No app of the folder/);
@@ -74,9 +74,9 @@ describe('A deploy of several apps', () => {
     const moments = [['prepareArchive', 'shop'], ['releasePrepared']] as const;
     for (const [index, [request, app]] of moments.entries()) {
       computer.write(code(10 + index));
-      cluster.before(request, () => clone(code(20 + index)).deployAsProgram('shop'), app);
+      cluster.before(request, () => clone(code(20 + index)).deployAsApiCaller('shop'), app);
 
-      const shown = await computer.deployAsProgram('shop');
+      const shown = await computer.deployAsApiCaller('shop');
 
       assert.match(textOf(shown, 'error'), /has had another deploy or a rollback since this one began/);
       assert.deepEqual(codes(), [`site ${20 + index}`, `api ${20 + index}`]);
@@ -94,7 +94,7 @@ describe('What is built', () => {
   it("stays the same in a clone that lacks the first one's .env", async (t) => {
     const { cluster, clone } = await deployed(t, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
 
-    await clone({ '.env': '', code: 'second' }).deployAsProgram('shop');
+    await clone({ '.env': '', code: 'second' }).deployAsApiCaller('shop');
 
     assert.deepEqual([cluster.running('shop')?.code, cluster.running('shop')?.stage], ['second', 'live']);
   });
@@ -102,7 +102,7 @@ describe('What is built', () => {
   it('is the recorded Dockerfile also if the cluster has no plan of the app', async (t) => {
     const cluster = await MemoryCluster.start(t);
     const computer = new Computer(t, cluster, { Dockerfile, 'Dockerfile.docs': dockerfileOf('docs') });
-    await computer.deployAsProgram('docs', '', { dockerfile: 'Dockerfile.docs' });
+    await computer.deployAsApiCaller('docs', '', { dockerfile: 'Dockerfile.docs' });
     computer.write({ code: 'second' });
 
     assert.equal(textOf(await computer.deployFromRow('docs', answering()), 'dialog'), '');
@@ -120,7 +120,7 @@ describe('What is built', () => {
       { ...CONTEXT, write: () => undefined },
     );
 
-    assert.deepEqual(await computer.deployAsProgram('shop'), []);
+    assert.deepEqual(await computer.deployAsApiCaller('shop'), []);
 
     assert.equal(cluster.running('shop')?.code, 'own');
   });
@@ -130,7 +130,7 @@ describe('What is built', () => {
     await computer.deploy('Dockerfile.new', answering('shop', 'Deploy Only the Code', 'Apply and Deploy'));
     computer.write(code(2));
 
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
 
     assert.deepEqual([cluster.running('shop')?.dockerfile, ...codes()], ['new', 'site 2', 'api 2']);
   });
@@ -146,12 +146,12 @@ describe('What is built', () => {
         const api = 'api: { build: { context: api, target: live }, expose: [80] }';
         const computer = new Computer(t, cluster, { ...WITH_API, ...compose('', api) });
         if (place === 'a plain folder') computer.remove('.git');
-        await computer.deployAsProgram('shop');
+        await computer.deployAsApiCaller('shop');
         computer.write(files);
         computer.remove(...removed);
 
         for (const shown of [
-          await computer.deployAsProgram('shop'),
+          await computer.deployAsApiCaller('shop'),
           await computer.deployFromRow('shop', onlyCode()),
           await computer.deployFromRow('shop-api', onlyCode()),
         ])
@@ -162,7 +162,7 @@ describe('What is built', () => {
   it('goes to a running app whose name the user chooses in the plan', async (t) => {
     const cluster = await MemoryCluster.start(t);
     const computer = new Computer(t, cluster, { Dockerfile, code: 'first' });
-    await computer.deployAsProgram('store');
+    await computer.deployAsApiCaller('store');
     computer.write({ code: 'second' });
 
     await computer.deploy('', answering('Change Name', 'store'));
@@ -181,8 +181,8 @@ describe('What is built', () => {
     computer.write({ 'Dockerfile.staging': dockerfileOf('staging') });
 
     const refused = [
-      await computer.deployAsProgram('shop'),
-      await computer.deployAsProgram('shop', '', { way: 'docker' }),
+      await computer.deployAsApiCaller('shop'),
+      await computer.deployAsApiCaller('shop', '', { way: 'docker' }),
       await computer.push('shop'),
     ];
     const [question] = askedIn(await computer.deploy('Dockerfile.staging', answering('shop'))).slice(-1);
@@ -192,7 +192,7 @@ describe('What is built', () => {
       [true, true, true],
     );
     assert.deepEqual([question?.choices, cluster.running('shop')?.dockerfile], [['Apply and Deploy'], 'Dockerfile']);
-    await computer.deployAsProgram('shop', '', { dockerfile: 'Dockerfile.staging' });
+    await computer.deployAsApiCaller('shop', '', { dockerfile: 'Dockerfile.staging' });
     await computer.push('shop');
     assert.deepEqual([cluster.running('shop')?.dockerfile, cluster.record('shop').releases.length], ['staging', 3]);
   });
@@ -208,13 +208,13 @@ describe('What is built', () => {
 
   it('is written again only if a deploy had written it, and a user is asked first', async (t) => {
     const { cluster, computer, clone } = await deployed(t, { 'index.html': '' });
-    assert.equal(textOf(await clone().deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await clone().deployAsApiCaller('shop'), 'error'), '');
     assert.match(textOf(await clone().deployFromRow('shop', answering()), 'dialog'), /Write Dockerfile for/);
     assert.equal(cluster.builds, 2);
     computer.write({ Dockerfile });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
 
-    for (const shown of [await clone().deployAsProgram('shop'), await clone().deployFromRow('shop', onlyCode())])
+    for (const shown of [await clone().deployAsApiCaller('shop'), await clone().deployFromRow('shop', onlyCode())])
       assert.match(textOf(shown, 'error'), /built from Dockerfile, last stage, which this folder lacks/);
   });
 
@@ -222,7 +222,7 @@ describe('What is built', () => {
     const cluster = await MemoryCluster.start(t);
     const files = { Dockerfile, code: 'site', 'admin/Dockerfile': dockerfileOf('admin'), 'admin/code': 'admin 1' };
     const computer = new Computer(t, cluster, files);
-    await computer.deployAsProgram('admin', 'admin', {});
+    await computer.deployAsApiCaller('admin', 'admin', {});
     // These pushes share no history.
     await computer.core.apps.setSettings('one', 'admin', { refuseStalePushes: false }, CONTEXT);
     const pushed = async (more: Files, subtree?: string) => {
@@ -245,9 +245,9 @@ describe('What is built', () => {
       'out/a/Dockerfile': Dockerfile,
       'out/b/Dockerfile': Dockerfile,
     });
-    await computer.deployAsProgram('shop', 'out/a');
+    await computer.deployAsApiCaller('shop', 'out/a');
 
-    assert.deepEqual(await computer.deployAsProgram('shop', 'out/b'), []);
+    assert.deepEqual(await computer.deployAsApiCaller('shop', 'out/b'), []);
   });
 
   it("keeps the port of its Compose file, and says so if the Dockerfile's has changed", async (t) => {
@@ -255,11 +255,11 @@ describe('What is built', () => {
       Dockerfile: Dockerfile.replace('EXPOSE 80', ''),
       'compose.yaml': 'services:\n  web: { build: ., ports: [3000] }',
     });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.equal(env()['PORT'], '3000');
     computer.write({ Dockerfile: Dockerfile.replace('80', '9000') });
 
-    for (const shown of [await computer.deployAsProgram('shop'), await computer.push('shop')])
+    for (const shown of [await computer.deployAsApiCaller('shop'), await computer.push('shop')])
       assert.match(textOf(shown), /keeps its port 3000, but its Dockerfile has 9000.*Write deis/);
     assert.equal(env()['PORT'], '3000');
   });
@@ -274,7 +274,7 @@ describe('A schema without migrations', () => {
   async function withPush(t: TestContext, command: string) {
     const all = await deployed(t, { Dockerfile, ...code(1) });
     await all.computer.core.apps.setSettings('one', 'shop', { commands: [`release: ${command}`] }, CONTEXT);
-    await all.computer.deployAsProgram('shop');
+    await all.computer.deployAsApiCaller('shop');
     return all;
   }
 

@@ -31,7 +31,7 @@ for (const [writesAppFile, how] of WAYS)
       computer.write(PHONE);
       const push = () => computer.push('shop');
       assert.match(textOf(await deploy('Deploy Without')), /002_phone.sql is new, and has not been applied/);
-      for (const way of [push, () => computer.deployAsProgram('shop')])
+      for (const way of [push, () => computer.deployAsApiCaller('shop')])
         assert.match(textOf(await way(), 'error'), /has not got migrations\/002_phone.sql/);
       await deploy('Dismiss');
       assert.doesNotMatch(textOf([...(await push()), ...(await deploy())]), /\.sql/);
@@ -201,8 +201,8 @@ describe('A new SQL file beside migrations that were not run', () => {
     database.tables = 1;
     await deploy();
     computer.write(PHONE);
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /has not got migrations\/002_phone.sql/);
-    await computer.deployAsProgram('shop', '', { sql: 'apply' });
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /has not got migrations\/002_phone.sql/);
+    await computer.deployAsApiCaller('shop', '', { sql: 'apply' });
     assert.deepEqual(applied, ['002_phone.sql']);
   });
 

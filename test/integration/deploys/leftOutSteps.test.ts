@@ -76,9 +76,9 @@ describe('A step that waits for a left-out file', () => {
     const { computer, applied, code } = await withWaiting(t);
     const refusal = /002_drop.sql runs only if you pick it in Deploy App, because it removes data/;
     assert.match(textOf(await computer.push('shop'), 'error'), refusal);
-    assert.match(textOf(await computer.deployAsProgram('shop', '', { sql: 'apply' }), 'error'), refusal);
+    assert.match(textOf(await computer.deployAsApiCaller('shop', '', { sql: 'apply' }), 'error'), refusal);
     assert.equal(code(), 'old');
-    await computer.deployAsProgram('shop', '', { sql: 'skip' });
+    await computer.deployAsApiCaller('shop', '', { sql: 'skip' });
     assert.deepEqual([code(), applied], ['new', []]);
   });
 

@@ -25,7 +25,7 @@ import { openTerminal } from './terminal';
 async function staging(t: TestContext) {
   const { cluster, computer: production } = await deployed(t);
   const computer = new Computer(t, cluster, { Dockerfile, code: 'staging' });
-  await computer.deployAsProgram('staging');
+  await computer.deployAsApiCaller('staging');
   const terminal = await openTerminal(cluster);
   const limit = (apps: string[] | null) =>
     cluster.onAgent((agent) => GIT_HANDLERS.setGitKeyRight(agent, UNREAD_STREAM, { fingerprint: GIT_KEY, apps }));

@@ -12,13 +12,13 @@ const FILES = {
 };
 
 describe('A tool that records its migrations', () => {
-  for (const caller of ['user', 'program'] as const)
+  for (const caller of ['user', 'apiCaller'] as const)
     it(`runs before each deploy of a ${caller}, and in no rollback`, async (t) => {
       const cluster = await ObservedCluster.start(t);
       const computer = cluster.addComputer(FILES);
       for (const code of ['first', 'second']) {
         computer.write({ code });
-        await (caller === 'user' ? computer.deploy('', answering('Deploy')) : computer.deployAsProgram('shop'));
+        await (caller === 'user' ? computer.deploy('', answering('Deploy')) : computer.deployAsApiCaller('shop'));
         assert.match(cluster.takeRuns()['shop ran'] ?? '', /npm run migrate/);
       }
 

@@ -22,7 +22,7 @@ describe('A database without a backup', () => {
     psql.output = 't';
     async function assertSilent(): Promise<void> {
       await cluster.nodes.pass(5);
-      const shown = await computer.deployAsProgram('shop');
+      const shown = await computer.deployAsApiCaller('shop');
       assert.equal(textOf(shown, 'error'), '');
       assert.doesNotMatch(textOf(shown), NO_BACKUP);
     }
@@ -32,7 +32,7 @@ describe('A database without a backup', () => {
   it('is named by each deploy once it has rows, until that is dismissed', async (t) => {
     const { cluster, computer, assertSilent } = await start(t);
     assert.match(textOf(await computer.deploy(), 'notification'), NO_BACKUP);
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'output'), NO_BACKUP);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'output'), NO_BACKUP);
     assert.match(textOf(await computer.push('shop'), 'output'), NO_BACKUP);
     await cluster.onAgent(createClusterRecord);
     await cluster.onAgent(() => changeProduction({ dismiss: 'backups' }));

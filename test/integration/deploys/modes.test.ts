@@ -42,7 +42,7 @@ async function start(t: TestContext, { isDeployed = true } = {}) {
     await createRecord(CLUSTER_NAME, { kind: 'cluster', secret: 'secret', domain: DOMAIN });
     await GIT_HANDLERS.setGitKeyRight(agent, UNREAD_STREAM, { fingerprint: GIT_KEY, mayOperate: true });
   });
-  if (isDeployed) assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+  if (isDeployed) assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
   else await computer.core.apps.create(CLUSTER, 'shop', CONTEXT);
 
   async function deis(line: string, input: string | Buffer = '') {
@@ -89,7 +89,7 @@ describe('A password', () => {
   it('covers the site, makes no release, survives a rollback, and is shown only once', async (t) => {
     const { cluster, computer, deis, modesOf } = await start(t);
     computer.write({ 'client/code': '2' });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     const releases = cluster.record('shop').releases;
 
     const password = (await deis('password:on -a shop-api --open /hooks --open /up')).stdout.trim();
@@ -114,10 +114,10 @@ describe('A password', () => {
     assert.equal((await set({ password: true })).modes?.['newPassword'], undefined);
     await set({ ...result, modes: { password: false } });
 
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     const apps = { pages: PAGES, api: API, admin: { folder: 'client' } };
     computer.write({ 'deis.jsonc': JSON.stringify({ apps }) });
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
 
     for (const app of [...SITE, 'shop-admin'])
       assert.equal(modesOf(app)?.password?.text, result.modes?.['newPassword'] ?? assert.fail(), app);
@@ -128,7 +128,7 @@ describe('A password', () => {
     const { computer, set, modesOf } = await start(t);
     const { modes } = await set({ password: true });
     await computer.core.apps.destroy(CLUSTER, 'shop', CONTEXT);
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
     assert.equal(modesOf('shop')?.password?.text, modes?.['newPassword'] ?? assert.fail());
   });
 
@@ -176,7 +176,7 @@ describe('Maintenance', () => {
     const [, api = assert.fail()] = await computer.core.apps.list(CLUSTER, CONTEXT.signal);
     assert.deepEqual(healthsOf(api, [], 'worker'), []);
     computer.write({ 'server/code': '2' });
-    assert.deepEqual(await computer.deployAsProgram('shop'), []);
+    assert.deepEqual(await computer.deployAsApiCaller('shop'), []);
     assert.deepEqual([cluster.running('shop-api')?.code, cluster.running('shop-api', 'worker')], ['2', undefined]);
     assert.equal((await deis('maintenance:on -a shop-api')).stdout, link);
     await deis('maintenance:off -a shop');
@@ -210,7 +210,7 @@ describe('Maintenance', () => {
     await deis('jobs:off -a shop-api');
     assert.match((await deis('jobs:on -a shop')).stderr, PAUSED);
     computer.write({ 'client/code': '2' });
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'output'), PAUSED);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'output'), PAUSED);
     await cluster.nodes.pass(5);
     computer.write({ 'client/code': '3' });
     assert.match(textOf(await computer.push('shop'), 'output'), PAUSED);
@@ -311,7 +311,7 @@ describe('The modes', () => {
     it(`of today's site cover ${name} when it is restored from an earlier backup`, async (t) => {
       const { cluster, computer, deis, modesOf } = await start(t, { isDeployed: false });
       computer.write(fileOf({ database: false, env: {} }));
-      await computer.deployAsProgram('shop');
+      await computer.deployAsApiCaller('shop');
       await deis('password:on -a shop');
       const saved = await cluster.onAgent(async () => describeWithoutImage(await readState(), cluster.record(name)));
       const contents = parseContents(
@@ -403,7 +403,7 @@ describe('A folder that runs, and is deployed under a second name', () => {
   it('is known by its history under any name, and another project is not taken for it', async (t) => {
     const { cluster, computer } = await open(t, FILES);
     computer.commit();
-    await computer.deployAsProgram('live');
+    await computer.deployAsApiCaller('live');
     for (const app of ['blog', 'staging']) await computer.core.apps.create(CLUSTER, app, CONTEXT);
     const other = new Computer(t, cluster, { ...FILES, 'client/code': 'blog' });
     other.commit();

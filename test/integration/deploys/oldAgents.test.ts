@@ -16,7 +16,7 @@ import { deployApp } from '../../../src/ui/deploy/deploy';
 async function shop(t: TestContext) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n', code: 'one' });
-  await computer.deployAsProgram('shop');
+  await computer.deployAsApiCaller('shop');
   await computer.setConfig('shop', { A: '1' });
   computer.write({ code: 'two' });
   async function setThirdAgent(agentVersion: number): Promise<void> {
@@ -33,7 +33,7 @@ describe('An agent below the floor', () => {
       if (which === 'another one') await setThirdAgent(OLDEST_AGENT - 1);
       else cluster.version = OLDEST_AGENT - 1;
 
-      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /newer agent on node-\d.*Repair Cluster/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /newer agent on node-\d.*Repair Cluster/);
       const shown = await computer.deployFromRow('shop', answering());
       assert.match(textOf(shown, 'error'), /newer agent/, textOf(shown));
       await assert.rejects(computer.setConfig('shop', { A: '2' }), { remedy: 'updateAgents' });
@@ -75,7 +75,7 @@ describe('An agent at the floor', () => {
   it('stops neither a deploy nor a push at another node', async (t) => {
     const { cluster, computer, setThirdAgent } = await shop(t);
     await setThirdAgent(OLDEST_AGENT);
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.equal(cluster.running('shop')?.code, 'two');
     computer.write({ code: 'three' });
     await computer.push('shop');

@@ -7,7 +7,7 @@ import { openTerminal } from './terminal';
 
 async function openShop(t: TestContext) {
   const cluster = await MemoryCluster.start(t);
-  await new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n' }).deployAsProgram('shop');
+  await new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n' }).deployAsApiCaller('shop');
   const [node] = cluster.nodes.nodes;
   /** The first node reports a process of the current release, and gives this answer about its files. */
   async function answer(found: object): Promise<void> {

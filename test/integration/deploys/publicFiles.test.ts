@@ -35,14 +35,14 @@ describe('A .env.local that git ignores', () => {
     const ann = new Computer(t, cluster);
     const bob = new Computer(t, cluster);
     const build = t.mock.method([...cluster.nodes.nodes][0]?.agent.builder ?? assert.fail(), 'build');
-    const deploy = async (): Promise<string> => textOf(await bob.deployAsProgram('shop', '', {}), 'error');
+    const deploy = async (): Promise<string> => textOf(await bob.deployAsApiCaller('shop', '', {}), 'error');
     ann.commit({
       Dockerfile: 'FROM base\nARG VITE_KEY\nEXPOSE 80\nCMD ["serve"]',
       '.gitignore': '.env.local',
       '.env': 'VITE_KEY=usual',
       '.env.local': 'VITE_KEY=ann',
     });
-    await ann.deployAsProgram('shop', '', {});
+    await ann.deployAsApiCaller('shop', '', {});
     bob.git('pull', ann.folder);
     assert.equal(await deploy(), '');
 

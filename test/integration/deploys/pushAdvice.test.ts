@@ -20,7 +20,7 @@ async function pushed(t: TestContext) {
     'server/Dockerfile': Dockerfile,
     'server/.dockerignore': 'Dockerfile\nnotes\n',
   });
-  await computer.deployAsProgram('shop');
+  await computer.deployAsApiCaller('shop');
   await computer.push('shop');
   await computer.pushCommit('shop-api', 'HEAD');
   return async (files: Files): Promise<string> => {

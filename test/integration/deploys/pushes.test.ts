@@ -64,7 +64,7 @@ describe('A push of an app that began as an image of a Compose file', () => {
   it('is refused until deis.jsonc says what is built', async (t) => {
     const cluster = await MemoryCluster.start(t);
     const computer = new Computer(t, cluster, compose('web: { image: team/shop, ports: [80] }'));
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.write({ Dockerfile: dockerfileOf('other'), 'server/Dockerfile': dockerfileOf('own') });
     assert.match(textOf(await computer.push('shop'), 'error'), /nothing to build.*Write deis\.jsonc/);
     computer.write({ 'deis.jsonc': '{ "apps": { "site": { "folder": "server" } } }' });

@@ -20,9 +20,9 @@ describe('A door that the file has closed', () => {
     it(`with ${name} stops every deploy of only the app behind it`, async (t) => {
       const { cluster, computer } = await deployed(t);
       const deploys = [
-        () => computer.deployAsProgram('shop-api', '', {}),
-        () => computer.deployAsProgram('shop-api', 'server', {}),
-        () => computer.deployAsProgram('shop-api', 'server'),
+        () => computer.deployAsApiCaller('shop-api', '', {}),
+        () => computer.deployAsApiCaller('shop-api', 'server', {}),
+        () => computer.deployAsApiCaller('shop-api', 'server'),
         () => computer.deploy('server', ({ choices }) => choices.find((each) => each.startsWith('shop-api'))),
       ];
       computer.write({ ...NEW_CODE, ...fileOf({}, pages) });
@@ -33,14 +33,14 @@ describe('A door that the file has closed', () => {
         assert.match(error, /whole folder as shop/);
       }
       assert.equal(cluster.running('shop-api')?.code, '1');
-      await computer.deployAsProgram('shop', '', {});
+      await computer.deployAsApiCaller('shop', '', {});
       for (const deploy of deploys) assert.equal(textOf(await deploy(), 'error'), '');
     });
 
   it('stops a program that deploys the subfolder of the app whose door it is', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write({ ...NEW_CODE, ...fileOf({}, { public: false }) });
-    assert.match(textOf(await computer.deployAsProgram('shop', 'client', {}), 'error'), /no address of its own/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop', 'client', {}), 'error'), /no address of its own/);
     assert.equal(cluster.running('shop')?.code, '1');
   });
 
@@ -62,10 +62,10 @@ describe('A door that the file has closed', () => {
 
   it('stops a push and a program if it comes with the first file of a running app', async (t) => {
     const { cluster, computer } = await open(t, { Dockerfile: CODE['client/Dockerfile'], code: '1' });
-    await computer.deployAsProgram('shop', '', {});
+    await computer.deployAsApiCaller('shop', '', {});
     computer.write({ code: '2', 'deis.jsonc': '{ "apps": { "site": { "public": false } } }' });
     assert.match(textOf(await computer.push('shop'), 'error'), /no address of its own/);
-    assert.match(textOf(await computer.deployAsProgram('shop', '', {}), 'error'), /no address of its own/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop', '', {}), 'error'), /no address of its own/);
     assert.equal(cluster.running('shop')?.code, '1');
   });
 
@@ -83,7 +83,7 @@ describe('When its line is removed', () => {
   const KEPT = { API_KEY: 'sesame', MONGO_URI: 'mongodb://db.test/shop', DB: '${{database.name}}', OWN: 'file' };
   const ways = {
     'the window': (computer: Computer) => computer.deploy('', APPLY()),
-    'a program': (computer: Computer) => computer.deployAsProgram('shop', '', {}),
+    'a program': (computer: Computer) => computer.deployAsApiCaller('shop', '', {}),
     'a push': (computer: Computer) => computer.push('shop-api'),
   };
   for (const [name, release] of Object.entries(ways))

@@ -55,7 +55,7 @@ describe('A restored app', () => {
     await restore(app);
     await resume(app);
 
-    await app.release('program', WORKERS);
+    await app.release('apiCaller', WORKERS);
     assert.deepEqual(app.counts(), { web: 3, worker: 4, mail: 0 });
   });
 

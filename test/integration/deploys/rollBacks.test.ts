@@ -19,7 +19,7 @@ async function withHistory(t: TestContext) {
   const newest = (): number => cluster.record(app).releases[0]?.version ?? 0;
   await computer.setConfig(app, FIRST);
   const first = newest();
-  await release('program', { env: { MODE: 'b' } });
+  await release('apiCaller', { env: { MODE: 'b' } });
   const previous = newest();
   await computer.setConfig(app, { ...BY_HAND, OLD_KEY: null });
   return { ...opened, first, previous, newest };

@@ -51,7 +51,7 @@ describe('The requests to the cluster', () => {
 
   it("a program's deploy does the same", async (t) => {
     const { cluster, computer } = await deployed(t);
-    assert.equal(await requestsOf(t, cluster, () => computer.deployAsProgram('shop')), DEPLOY);
+    assert.equal(await requestsOf(t, cluster, () => computer.deployAsApiCaller('shop')), DEPLOY);
   });
 
   it('a deploy reads again after a question', async (t) => {
@@ -66,7 +66,7 @@ describe('The requests to the cluster', () => {
   it("a program's deploy reads again too, because a coding agent's user may be asked for a value", async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env: { COLOR: 'red' } } } }) });
-    const requests = await requestsOf(t, cluster, () => computer.deployAsProgram('shop'));
+    const requests = await requestsOf(t, cluster, () => computer.deployAsApiCaller('shop'));
     assert.match(requests, /^apps\+config\+readPlan\+status apps\+status readPlan checkChange stream /);
   });
 

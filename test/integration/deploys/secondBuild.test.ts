@@ -27,8 +27,8 @@ describe('A build that lacks a compiler', () => {
   it('is repeated only once, and not by the next deploy', async (t) => {
     const { cluster, computer } = await open(t, 'a compiler that no draft has');
 
-    await computer.deployAsProgram('shop');
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
+    await computer.deployAsApiCaller('shop');
 
     assert.equal(cluster.builds, 3);
   });
@@ -37,7 +37,7 @@ describe('A build that lacks a compiler', () => {
     const { cluster, computer, dockerfile } = await open(t);
     cluster.before('prepareArchive', () => computer.write({ Dockerfile: 'FROM mine' }));
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /build has failed/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /build has failed/);
 
     assert.equal(dockerfile(), 'FROM mine');
   });

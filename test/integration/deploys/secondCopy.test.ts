@@ -18,27 +18,27 @@ const lone = (site: object): Files => ({ Dockerfile, 'deis.jsonc': JSON.stringif
 
 async function deployed(t: TestContext, files: Files) {
   const opened = await open(t, files);
-  assert.equal(textOf(await opened.computer.deployAsProgram('shop'), 'error'), '');
+  assert.equal(textOf(await opened.computer.deployAsApiCaller('shop'), 'error'), '');
   return { ...opened, names: () => opened.cluster.records.map(({ name }) => name).sort() };
 }
 
 describe('A second copy of a site with an internal name', () => {
   it('is refused before anything is created, and goes live after the cure', async (t) => {
     const { cluster, computer, names } = await deployed(t, NAMED);
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), REFUSAL);
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
     assert.match(textOf(await computer.deployFromRow('staging', answering('Deploy')), 'error'), REFUSAL);
     assert.deepEqual(names(), ['shop', 'shop-api', 'staging']);
 
     computer.write(fileOf({}, { env: { API_URL: '${{api.internalUrl}}' } }));
 
-    assert.deepEqual(await computer.deployAsProgram('staging'), []);
+    assert.deepEqual(await computer.deployAsApiCaller('staging'), []);
     assert.equal(cluster.running('staging')?.env['API_URL'], 'http://staging-api.internal');
   });
 
   it('is refused too if its file is drafted from Compose, and a user is led to the file of the first copy', async (t) => {
     const { cluster, computer, names } = await deployed(t, COMPOSE);
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), REFUSAL);
     assert.deepEqual(names(), ['shop', 'shop-api']);
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
     const clone = new Computer(t, cluster, COMPOSE);
@@ -54,13 +54,13 @@ describe('A second copy of a site with an internal name', () => {
     await clone.call(writeAppFile, { app: 'shop', folder: clone.folder });
     const file = readFileSync(path.join(clone.folder, 'deis.jsonc'), 'utf8');
     clone.write({ 'deis.jsonc': file.replaceAll(/"internalName": "\w+",?/g, '') });
-    assert.equal(textOf(await clone.deployAsProgram('staging'), 'error'), '');
+    assert.equal(textOf(await clone.deployAsApiCaller('staging'), 'error'), '');
     assert.ok(cluster.running('staging-api'));
   });
 
   it('is refused if a server depends on that service, and no value leads there', async (t) => {
     const { computer } = await deployed(t, composeWith('depends_on: [api]'));
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), REFUSAL);
   });
 
   it('is refused by a push if its worker could call that name', async (t) => {
@@ -73,34 +73,34 @@ describe('A second copy of a site with an internal name', () => {
   it('is refused if it is a single web app, whose server may call itself by that name', async (t) => {
     const { computer, names } = await deployed(t, lone({ internalName: 'web' }));
 
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), REFUSAL);
 
     assert.deepEqual(names(), ['shop']);
   });
 
   it('is told that the cure also takes the name from the first copy', async (t) => {
     const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), /loses the name.*http:\/\/shop\.internal/);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), /loses the name.*http:\/\/shop\.internal/);
 
     computer.write(lone({}));
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
 
     assert.equal(settings('shop').internalName, null);
   });
 
   it('gets no new code in any of its apps if it runs already, until the cure', async (t) => {
     const { cluster, computer } = await deployed(t, { ...CODE, ...fileOf() });
-    await computer.deployAsProgram('staging');
+    await computer.deployAsApiCaller('staging');
     computer.write({ ...NAMED, 'client/code': '2', 'server/code': '2' });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     const codes = () => ['staging', 'staging-api'].map((app) => cluster.running(app)?.code);
 
-    assert.match(textOf(await computer.deployAsProgram('staging'), 'error'), REFUSAL);
+    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), REFUSAL);
     for (const app of ['staging', 'staging-api']) assert.match(textOf(await computer.push(app), 'error'), REFUSAL);
     assert.deepEqual(codes(), ['1', '1']);
 
     computer.write(fileOf());
-    await computer.deployAsProgram('staging');
+    await computer.deployAsApiCaller('staging');
     assert.deepEqual(codes(), ['2', '2']);
   });
 });
@@ -110,14 +110,14 @@ describe('Another Compose project with the same names of services', () => {
     const { cluster } = await deployed(t, COMPOSE);
     const pages = { 'client/package.json': '{ "dependencies": { "next": "15" } }' };
     const blog = new Computer(t, cluster, { ...composeWith('depends_on: [api]'), ...pages });
-    assert.equal(textOf(await blog.deployAsProgram('blog'), 'error'), '');
+    assert.equal(textOf(await blog.deployAsApiCaller('blog'), 'error'), '');
   });
 
   it('goes live without those names if nothing calls them', async (t) => {
     const { cluster, settings } = await deployed(t, COMPOSE);
     const blog = composeWith("depends_on: [api], environment: { API_URL: 'http://api:80' }");
 
-    assert.equal(textOf(await new Computer(t, cluster, blog).deployAsProgram('blog'), 'error'), '');
+    assert.equal(textOf(await new Computer(t, cluster, blog).deployAsApiCaller('blog'), 'error'), '');
 
     assert.match(cluster.running('blog')?.env['API_URL'] ?? '', /^http:\/\/blog-api\.internal/);
     assert.deepEqual(

@@ -14,7 +14,7 @@ async function writeFile(t: TestContext, project: StoredProject, app: string): P
   const computer = (await ObservedCluster.start(t)).addComputer();
   const { folder } = computer;
   project.checkOut(computer);
-  if (textOf(await computer.deployAsProgram(app), 'error') !== '') return undefined;
+  if (textOf(await computer.deployAsApiCaller(app), 'error') !== '') return undefined;
   await computer.call(writeAppFile, { app, folder });
   return readFileSync(path.join(folder, 'deis.jsonc'), 'utf8');
 }

@@ -215,7 +215,7 @@ describe('A running site', () => {
     // The file keeps the API private, so a program can only deploy it to a private app.
     await computer.core.apps.create(CLUSTER, 'second', CONTEXT);
     await computer.call(appSettings, { app: 'second', isPrivate: true });
-    await computer.deployAsProgram('second', 'server');
+    await computer.deployAsApiCaller('second', 'server');
     assert.equal(cluster.running('second')?.code, 'new');
     await computer.deploy('server', answering('New app', 'third', 'Deploy'));
     assert.deepEqual(names(), ['second', 'shop', 'shop-api', 'third']);

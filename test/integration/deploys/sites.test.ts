@@ -35,7 +35,7 @@ async function twoSites(t: TestContext, { deploys = true } = {}) {
   const { cluster, computer } = await open(t, fileWith('pages', 'api', 'mail'));
   const other = new Computer(t, cluster, { Dockerfile });
   const deploy = async (from: Computer, app: string) =>
-    assert.equal(textOf(await from.deployAsProgram(app), 'error'), '');
+    assert.equal(textOf(await from.deployAsApiCaller(app), 'error'), '');
   if (deploys) await deploy(computer, 'shop');
   await deploy(other, 'blog');
   const { apps } = computer.core;
@@ -119,7 +119,7 @@ describe('The site of an app', () => {
   it('is set if the first build fails, and pushes then release the apps', async (t) => {
     const { computer, callersOf } = await twoSites(t, { deploys: false });
     computer.write({ [`mail/${BROKEN}`]: '' });
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /build/i);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /build/i);
     assert.equal(textOf(await computer.push('shop-api'), 'error'), '');
     assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
   });
@@ -176,7 +176,7 @@ describe('The site of an app', () => {
       const { cluster, computer, other, deploy, callersOf } = await withoutMail(t);
       await deploy(other, 'shop-mail');
       const { releases } = cluster.record('shop-mail');
-      const error = textOf(await computer.deployAsProgram('shop'), 'error');
+      const error = textOf(await computer.deployAsApiCaller('shop'), 'error');
       assert.match(error, kind === 'deis.jsonc' ? /Take over this app/ : /^$/);
       assert.deepEqual([callersOf('shop-api'), cluster.record('shop-mail').releases], [['shop'], releases]);
     });

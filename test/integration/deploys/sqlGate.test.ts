@@ -26,7 +26,7 @@ async function push({ computer }: Site, options: Options = {}): Promise<string> 
 }
 
 const call = async ({ computer }: Site, options: Options = {}): Promise<string> =>
-  errorOf(await computer.deployAsProgram('shop', '', { plan: true, ...options }));
+  errorOf(await computer.deployAsApiCaller('shop', '', { plan: true, ...options }));
 
 /** Each with the file that its refusal names. */
 const GAPS: Record<string, [Files, string]> = {

@@ -15,7 +15,7 @@ describe("A push after a program's first deploy has failed", () => {
   async function failed(t: TestContext, files: Files) {
     const cluster = await MemoryCluster.start(t);
     const computer = new Computer(t, cluster, { Dockerfile, code: '1', [BROKEN]: '', ...files });
-    assert.notEqual(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.notEqual(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
     computer.remove(BROKEN);
     return { computer, code: () => cluster.running('shop')?.code };
   }

@@ -60,7 +60,7 @@ describe('The first button', () => {
       if (isOld) asBefore(site);
       site.computer.remove('migrations/002_cents.sql');
       site.computer.write({ ...cents('003'), ...PHONE });
-      await site.computer.deployAsProgram('shop', '', { sql: 'apply' });
+      await site.computer.deployAsApiCaller('shop', '', { sql: 'apply' });
       assert.equal(askedAboutSql(await site.deployQuickly()).length > 0, isOld);
       assert.deepEqual(site.applied, ['002_phone.sql']);
     });
@@ -137,7 +137,7 @@ it('An agent of protocol 9 applies no step for a program, which is said', async 
   const { cluster, computer, applied } = await deployed(t);
   cluster.version = 9;
   computer.write(PHONE);
-  assert.match(textOf(await computer.deployAsProgram('shop', '', { sql: 'apply' }), 'error'), /needs a newer agent/);
+  assert.match(textOf(await computer.deployAsApiCaller('shop', '', { sql: 'apply' }), 'error'), /needs a newer agent/);
   assert.deepEqual(applied, []);
 });
 
@@ -154,8 +154,8 @@ describe('A program whose deploy does not apply deis.jsonc', () => {
   it('stops at a new step all the same, and can apply it', async (t) => {
     const { computer, applied, code } = await deployed(t);
     computer.write(PHONE);
-    assert.match(textOf(await computer.deployAsProgram('shop', '', { port: 80 }), 'error'), /002_phone.sql/);
-    await computer.deployAsProgram('shop', '', { port: 80, sql: 'apply' });
+    assert.match(textOf(await computer.deployAsApiCaller('shop', '', { port: 80 }), 'error'), /002_phone.sql/);
+    await computer.deployAsApiCaller('shop', '', { port: 80, sql: 'apply' });
     assert.deepEqual([code(), applied], ['new', ['002_phone.sql']]);
   });
 
@@ -168,7 +168,7 @@ describe('A program whose deploy does not apply deis.jsonc', () => {
     const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]\n';
     const { computer, applied } = await deployWithSql(t, { ...USERS, ...withSkip(), 'api/Dockerfile': Dockerfile });
     computer.write({ ...PHONE, ...MAIL, ...withSkip(Object.keys(MAIL)) });
-    assert.equal(textOf(await computer.deployAsProgram('shop', 'api', { sql: 'apply' }), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop', 'api', { sql: 'apply' }), 'error'), '');
     assert.deepEqual(applied, ['002_phone.sql']);
   });
 });
@@ -178,7 +178,7 @@ const UNATTENDED = {
     if (sql !== undefined) process.env['GIT_PUSH_OPTION_0'] = `sql=${sql}`;
     return await computer.push('shop').finally(() => delete process.env['GIT_PUSH_OPTION_0']);
   },
-  'A program': ({ computer }: Site, sql?: string) => computer.deployAsProgram('shop', '', { sql }),
+  'A program': ({ computer }: Site, sql?: string) => computer.deployAsApiCaller('shop', '', { sql }),
 };
 
 for (const [who, release] of Object.entries(UNATTENDED))

@@ -18,11 +18,11 @@ export async function staging(t: TestContext, site: object = MAIN, files: Files 
   const { cluster, computer } = opened;
   // A push fills in the addresses on the agent.
   await cluster.onAgent(() => createRecord(CLUSTER_NAME, { kind: 'cluster', secret: 'secret', domain: DOMAIN }));
-  assert.equal(textOf(await computer.deployAsProgram('staging'), 'error'), '');
+  assert.equal(textOf(await computer.deployAsApiCaller('staging'), 'error'), '');
   /** Resolves with all that the deploy has said. */
-  async function release(by: 'push' | 'program', next: object): Promise<string> {
+  async function release(by: 'push' | 'apiCaller', next: object): Promise<string> {
     computer.write(fileWith(next));
-    const shown = await (by === 'push' ? computer.push('staging') : computer.deployAsProgram('staging'));
+    const shown = await (by === 'push' ? computer.push('staging') : computer.deployAsApiCaller('staging'));
     assert.equal(textOf(shown, 'error'), '');
     return textOf(shown);
   }

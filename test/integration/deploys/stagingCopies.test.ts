@@ -11,7 +11,7 @@ import { claimApp, savedAppOf } from '../../../src/agent/restore/cluster/beginAp
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import type { Command } from '../../../src/ui/calls/services';
 import { editAppFile } from '../../../src/ui/deploy/appFile';
-import { callerOf } from '../../../src/ui/deploy/forProgram';
+import { callerOf } from '../../../src/ui/deploy/forApiCaller';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { Target } from '../../../src/ui/target';
 import { CLUSTER, Computer, CONTEXT, textOf, type Files, type User } from './computer';
@@ -33,7 +33,7 @@ async function start(t: TestContext, files: Files = COMPOSE) {
   ci.commit();
   async function release(): Promise<void> {
     ci.commit({ code: ci.git('rev-parse', 'HEAD') });
-    assert.equal(textOf(await ci.deployAsProgram('acme'), 'error'), '');
+    assert.equal(textOf(await ci.deployAsApiCaller('acme'), 'error'), '');
   }
   function checkOut(revision: string, ...options: string[]): void {
     user.git('fetch', '--quiet', ...options, pathToFileURL(ci.folder).href, 'main:refs/remotes/main');
@@ -140,7 +140,7 @@ describe('deis.jsonc', () => {
     const started = await start(t);
     const { user, checkOut, deploy } = started;
     checkOut('remotes/main');
-    await (by === 'user' ? deploy() : user.deployAsProgram('staging'));
+    await (by === 'user' ? deploy() : user.deployAsApiCaller('staging'));
     await user.core.apps.scale(CLUSTER, 'staging', { web: 1 }, CONTEXT);
     const draftFor = async (app: string) => {
       const source = { kind: 'docker', folder: user.folder } as const;

@@ -114,11 +114,11 @@ describe('A site in subfolders', () => {
   it('is a site again after a deploy of a branch with another layout', async (t) => {
     const { computer, running } = await deployed(t);
     computer.write({ Dockerfile });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     computer.remove('Dockerfile');
     computer.write({ ...code(2), ...manifest({ start: 'concurrently a b' }) });
 
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
 
     assert.deepEqual(running(), ['pages 2', 'api 2']);
   });
@@ -169,7 +169,7 @@ describe('Pages whose Dockerfile starts a development server', () => {
   it('get that file again in a second clone, if the site has no deis.jsonc', async (t) => {
     const { cluster, running } = await deployedWithoutFile(t, FILES);
 
-    await new Computer(t, cluster, { ...FILES, ...code(2) }).deployAsProgram('shop');
+    await new Computer(t, cluster, { ...FILES, ...code(2) }).deployAsApiCaller('shop');
 
     assert.deepEqual(running(), ['pages 2', 'api 2']);
     assert.equal(cluster.running('shop')?.env['PORT'], '80');
@@ -211,7 +211,7 @@ describe('A site whose pages a server renders', () => {
   it('keeps the API private for a program, which gets a warning', async (t) => {
     const { cluster, computer, running } = await open(t, BY_VALUE);
 
-    assert.match(textOf(await computer.deployAsProgram('shop')), /The API stays private/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop')), /The API stays private/);
     assert.deepEqual([running(), cluster.record('shop-api').settings?.isPrivate], [['pages 1', 'api 1'], true]);
     assert.equal((await computer.readConfig('shop'))['NEXT_PUBLIC_API_URL'], 'http://shop-api.internal');
   });
@@ -221,8 +221,8 @@ describe('A program that deploys subfolders', () => {
   it('is told its choices, and gets the one that it passes', async (t) => {
     const { computer, running } = await open(t, { ...SITE, ...ADMIN });
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /"subfolders".*\["admin","server"\]/);
-    await computer.deployAsProgram('shop', '', { plan: true, subfolders: ['admin', 'server'] });
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /"subfolders".*\["admin","server"\]/);
+    await computer.deployAsApiCaller('shop', '', { plan: true, subfolders: ['admin', 'server'] });
 
     assert.deepEqual(running(), ['admin', 'api 1']);
   });
@@ -230,7 +230,7 @@ describe('A program that deploys subfolders', () => {
   it("releases no pages whose API can't be built", async (t) => {
     const { cluster, computer } = await open(t, site(vite(), { 'pom.xml': '' }));
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /without its API/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /without its API/);
     assert.deepEqual(cluster.records, []);
   });
 });

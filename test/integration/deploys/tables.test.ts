@@ -211,7 +211,7 @@ for (const [writesAppFile, how] of WAYS)
 
     it('is not applied for a program if there are several, and the deploy goes on', async (t) => {
       const { cluster, computer, applied } = await start(t, { ...SCHEMA, 'docs/other.sql': NOTES });
-      assert.match(textOf(await computer.deployAsProgram('shop')), /stays empty, because each of these may create/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop')), /stays empty, because each of these may create/);
       assert.deepEqual([applied, cluster.running('shop') !== undefined], [[], true]);
     });
 

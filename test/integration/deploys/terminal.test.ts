@@ -30,7 +30,7 @@ async function shop(t: TestContext, files: Files = {}) {
     code: 'one',
     ...files,
   });
-  await computer.deployAsProgram('shop');
+  await computer.deployAsApiCaller('shop');
   return { cluster, computer, ...(await openTerminal(cluster)) };
 }
 
@@ -174,7 +174,7 @@ describe('The commands', () => {
   it('need -a only if there are several apps, and name the nearest app', async (t) => {
     const { computer, stdoutOf, refusalOf } = await shop(t);
     assert.match(await stdoutOf('info'), /^App: shop\n/);
-    await computer.deployAsProgram('blog', '', {});
+    await computer.deployAsApiCaller('blog', '', {});
     assert.match(await refusalOf('info'), /several apps.*blog.*shop/);
     assert.match(await refusalOf('info -a shpo'), /nearest is shop/);
     assert.match(await stdoutOf('apps'), /^blog +v1 .*\nshop +v1 /m);
@@ -240,7 +240,7 @@ describe('The commands', () => {
 
   it('export values so that another app reads back the same, and note that in the log', async (t) => {
     const { cluster, computer, node, deis, stdoutOf } = await shop(t);
-    await computer.deployAsProgram('copy');
+    await computer.deployAsApiCaller('copy');
     await cluster.onAgent(() => updateApp('shop', (app) => withLink(app, '', { url: DATABASE_URL })));
     await cluster.onAgent(() => updateApp('copy', (app) => withLink(app, '', { url: DATABASE_URL })));
     const texts = [
@@ -292,7 +292,7 @@ describe('The commands', () => {
       'site/Dockerfile': Dockerfile,
       'mail/Dockerfile': Dockerfile,
     });
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
     const { stdoutOf, refusalOf } = await openTerminal(cluster);
     await cluster.onAgent(() => updateApp('shop', (app) => withLink(app, '', { url: DATABASE_URL })));
     assert.match(await refusalOf('pg:restore -a shop --force', 'PGDMP'), /shop-mail has workers.*--keep-running/);
@@ -300,7 +300,7 @@ describe('The commands', () => {
     assert.match(await refusalOf('pg:restore -a shop --force'), /input is empty/);
 
     computer.write({ 'site/package.json': JSON.stringify({ dependencies: { 'node-cron': '3' } }) });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.match(await refusalOf('pg:restore -a shop --force', 'PGDMP'), /shop has node-cron .*no pause stops/);
   });
 
@@ -463,7 +463,7 @@ describe('Data', () => {
 
   it('of another app is named if this one has no database', async (t) => {
     const { cluster, computer, refusalOf } = await shop(t);
-    await computer.deployAsProgram('api');
+    await computer.deployAsApiCaller('api');
     await cluster.onAgent(() => updateApp('api', (app) => withLink(app, '', { url: DATABASE_URL })));
     assert.match(
       await refusalOf('pg:dump -a shop'),

@@ -160,7 +160,7 @@ it('A draft hides short and ordinary passwords of the app, and keeps the same wo
   assert.match(draft, /"site": \{[^]*"THEME": "dark"/);
 });
 
-it('The plan and the confirmation of a file name its slips, and the lines of a Procfile that run', async (t) => {
+it('The plan and the confirmation of a file name its likely mistakes, and the lines of a Procfile that run', async (t) => {
   const { useTool } = await openEditor(t, {
     Dockerfile,
     Procfile: 'web: replaced\nrelease: reset-all\nworker: work\nclock: unlisted\n',

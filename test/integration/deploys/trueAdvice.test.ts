@@ -22,7 +22,7 @@ const NO_DATABASE = 'Error: connect ECONNREFUSED 127.0.0.1:5432';
 async function shop(t: TestContext, files: Files = {}) {
   const editor = await openEditor(t, { Dockerfile, ...files });
   const { cluster, computer } = editor;
-  await computer.deployAsProgram('shop');
+  await computer.deployAsApiCaller('shop');
   await cluster.onAgent(({ view }) => view.refresh());
   const { deis } = await openTerminal(cluster);
   const crashWith = (line: string): void => {
@@ -45,7 +45,7 @@ describe('A change without new code is not blamed on the code or the setup:', ()
         assert.match(said, /(?:tracer|ECONNREFUSED).* keeps the image, so check the variables/);
         assert.doesNotMatch(said, /package\.json|Add Database|must have one|deploy again/);
       }
-      assert.match(textOf(await computer.deployAsProgram('shop')), /package\.json|Add Database/);
+      assert.match(textOf(await computer.deployAsApiCaller('shop')), /package\.json|Add Database/);
     });
 
   it('a removed variable, which the app still has', async (t) => {

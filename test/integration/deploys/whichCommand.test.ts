@@ -28,7 +28,7 @@ it('The failed build of a site names its app and its Dockerfile', async (t) => {
     [`server/${BROKEN}`]: '',
   });
   assert.match(
-    textOf(await computer.deployAsProgram('shop')),
+    textOf(await computer.deployAsApiCaller('shop')),
     /shop-api could not be built from server\/Dockerfile\.prod\./,
   );
 });

@@ -6,7 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
 import { settingsOf, updateApp } from '../../../src/agent/cluster/appRecord';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { showPlan } from '../../../src/ui/deploy/forApiCaller';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { ObservedCluster } from '../promise/observedCluster';
 import { answering, CONTEXT, textOf, type Files } from './computer';
@@ -27,7 +27,7 @@ const OF_SQL = /shop has no deis\.jsonc that says where its SQL files are.*Write
 async function deployed(t: TestContext, files: Files) {
   const observed = await ObservedCluster.start(t);
   const computer = observed.addComputer(files);
-  assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+  assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
   const read = (): string => readFileSync(path.join(computer.folder, 'deis.jsonc'), 'utf8');
   async function writeFile(): Promise<string> {
     await computer.call(writeAppFile, { app: 'shop', folder: computer.folder });
@@ -35,8 +35,8 @@ async function deployed(t: TestContext, files: Files) {
   }
   /** All that a program, a program without the plan, a push and the window say. */
   const deployInEachWay = async (): Promise<string[]> => [
-    textOf(await computer.deployAsProgram('shop')),
-    textOf(await computer.deployAsProgram('shop', '', {})),
+    textOf(await computer.deployAsApiCaller('shop')),
+    textOf(await computer.deployAsApiCaller('shop', '', {})),
     textOf(await computer.push('shop')),
     textOf(await computer.deployFromRow('shop', answering('Deploy Only the Code'))),
   ];
@@ -100,7 +100,7 @@ describe('A running app without deis.jsonc', () => {
     assert.match(read(), /"SIGNUPS": .* have "closed", which was not applied/);
     assert.equal(textOf(await computer.deployFromRow('shop', answering()), 'dialog', 'error'), '');
     computer.write({ 'deis.jsonc': read().replace(/\/\/ (?="CURRENCY")/, '') });
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.equal(cluster.running('shop')?.env['CURRENCY'], 'EUR');
   });
 
@@ -138,7 +138,7 @@ describe('A running app without deis.jsonc', () => {
     assert.equal((await computer.core.apps.list('one', CONTEXT.signal))[0]?.differsFromFile, undefined);
     computer.write({ 'deis.jsonc': '{ "apps": { "site": {} } }' });
 
-    assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /no longer has/);
+    assert.doesNotMatch(textOf(await computer.deployAsApiCaller('shop')), /no longer has/);
 
     assert.deepEqual(settingsOf(cluster.record('shop')).commands, ['jobs: work']);
   });
@@ -169,7 +169,7 @@ describe('Write deis.jsonc', () => {
 
     assert.match(text, /Warning: .*api\/Dockerfile[^]*"folder": "api".*have "server", which was not applied/);
     computer.write({ 'deis.jsonc': text.replace('"folder": "api"', '"folder": "server"') });
-    assert.deepEqual(await computer.deployAsProgram('shop'), []);
+    assert.deepEqual(await computer.deployAsApiCaller('shop'), []);
     assert.equal(cluster.running('shop-api')?.code, 'moved');
   });
 
@@ -186,7 +186,7 @@ describe('Write deis.jsonc', () => {
 
     assert.doesNotMatch(await writeFile(), /hidden/);
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /deis\.jsonc has a mistake in line/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /deis\.jsonc has a mistake in line/);
   });
 
   it('copies no command that only a draft has had', async (t) => {
@@ -201,13 +201,13 @@ describe('Write deis.jsonc', () => {
 
     assert.doesNotMatch(await writeFile(), /Summer2026/);
 
-    await computer.deployAsProgram('shop');
+    await computer.deployAsApiCaller('shop');
     assert.deepEqual(settingsOf(cluster.record('shop')).commands, commands);
   });
 
   it('leaves out an app whose name no key can give, and says how that one is deployed', async (t) => {
     const { cluster, computer, writeFile } = await deployed(t, SITE);
-    await computer.deployAsProgram('shop-database', 'api', {});
+    await computer.deployAsApiCaller('shop-database', 'api', {});
     // Earlier releases could plan such a name, and the apps of their plans are one site.
     const { site } = cluster.record('shop');
     await cluster.onAgent(() => updateApp('shop-database', (app) => ({ ...app, site })));
@@ -219,7 +219,7 @@ describe('Write deis.jsonc', () => {
 
     assert.match(text, /Warning: .*"database"/);
     assert.equal(parseAppFile(text).apps.length, 2);
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
     computer.write({ 'api/code': 'second' });
     await computer.push('shop-database');
     assert.equal(cluster.running('shop-database')?.code, 'second');
@@ -241,7 +241,7 @@ describe('A site of an early version', () => {
       ...compose('web: { build: { context: ., target: live }, ports: [80] }'),
     });
 
-    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /stage live.*Write deis\.jsonc/);
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /stage live.*Write deis\.jsonc/);
 
     assert.equal(cluster.builds, 1);
     assert.equal(parseAppFile(await writeFile()).apps[0]?.stage, 'live');
@@ -260,7 +260,7 @@ describe('A site of an early version', () => {
     editReleases(cluster, (build) => Object.assign(build, { record: undefined, pulled: undefined }));
     computer.checkOut({ Dockerfile, code: 'second' });
 
-    assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    assert.equal(textOf(await computer.deployAsApiCaller('shop'), 'error'), '');
 
     assert.equal(cluster.running('shop')?.code, 'second');
   });

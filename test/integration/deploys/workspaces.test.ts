@@ -30,7 +30,7 @@ describe('A member of a workspace that is deployed alone', () => {
 
   const LATER = {
     'the next deploy': (computer: Computer) => computer.deploy('apps/stock'),
-    'a program without the plan': (computer: Computer) => computer.deployAsProgram('stock', 'apps/stock', {}),
+    'a program without the plan': (computer: Computer) => computer.deployAsApiCaller('stock', 'apps/stock', {}),
     'a push': (computer: Computer) => computer.push('stock'),
   };
   for (const [title, deploy] of Object.entries(LATER)) {
@@ -57,7 +57,7 @@ describe('A member of a workspace that is deployed alone', () => {
     const lock = '{"packages":{"node_modules/shared": {"version": "1.0.0"}}}';
     const { cluster, computer } = await open(t, { ...BUILT_ALONE, 'apps/stock/package-lock.json': lock });
 
-    await computer.deployAsProgram('stock', 'apps/stock');
+    await computer.deployAsApiCaller('stock', 'apps/stock');
 
     assert.equal(cluster.running('stock')?.code, 'member');
   });
@@ -81,7 +81,7 @@ describe('A build from the root that would take a member from the registry', () 
     const opened = await open(t);
     await opened.computer.deploy('apps/stock', answering('Deploy'));
     const errors = async (): Promise<string[]> => [
-      textOf(await opened.computer.deployAsProgram('stock', 'apps/stock', {}), 'error'),
+      textOf(await opened.computer.deployAsApiCaller('stock', 'apps/stock', {}), 'error'),
       textOf(await opened.computer.push('stock'), 'error'),
     ];
     return { ...opened, errors };

@@ -4,9 +4,9 @@ import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { swarmApps } from '../../../src/platforms/swarm/apps/swarmApps';
 import type { Plan } from '../../../src/ui/tools/folderPlan';
-import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../../src/core/deploy/flow/apiCallerQuestions';
 import { deployApp } from '../../../src/ui/deploy/deploy';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { showPlan } from '../../../src/ui/deploy/forApiCaller';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown, type User } from '../deploys/computer';
 import { BROKEN, MemoryCluster } from '../deploys/memoryCluster';
 
@@ -224,7 +224,7 @@ describe("The plan before an app's first release", () => {
 
     const deployed = core.deploys.run(request, {
       display,
-      questions: programQuestions(core.databases as never, display),
+      questions: apiCallerQuestions(core.databases as never, display),
     });
 
     await assert.rejects(deployed, /Nothing was created\. The files in \/app\/uploads would be lost/);

@@ -188,7 +188,7 @@ describe('A plan', () => {
     };
     const made = await planOf(t, files);
     assert.deepEqual(made.values, { B: 'usual', C: 'none' });
-    assert.doesNotMatch(made.draft.text + made.leftOut + made.forProgram, /private-/);
+    assert.doesNotMatch(made.draft.text + made.leftOut + made.forApiCaller, /private-/);
     assert.match(made.leftOut, /localhost.*: LOCAL/);
     assert.deepEqual(await withEnv(made), { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
   });

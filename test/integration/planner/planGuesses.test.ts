@@ -96,10 +96,10 @@ describe('An API stays private, and a program goes on, with', () => {
   };
   for (const [title, [files, isAsked]] of Object.entries(cases))
     it(title, async (t) => {
-      const { open, asked, refusals, missing, forProgram } = await siteOf(t, files);
+      const { open, asked, refusals, missing, forApiCaller } = await siteOf(t, files);
       assert.deepEqual([open, refusals, missing], [[], '', []]);
       assert.equal(asked, isAsked ? 'May everyone on the internet call the API?' : '');
-      assert.equal(forProgram.includes('The API stays private'), isAsked);
+      assert.equal(forApiCaller.includes('The API stays private'), isAsked);
     });
 });
 
@@ -154,9 +154,9 @@ describe('A proxy before one app', () => {
   };
   for (const [title, files] of Object.entries(plain))
     it(`is only a warning if it is a plain ${title}`, async (t) => {
-      const { refusals, forProgram } = await planOf(t, files);
+      const { refusals, forApiCaller } = await planOf(t, files);
       assert.equal(refusals, '');
-      assert.match(forProgram, /Left out: The proxy edge/);
+      assert.match(forApiCaller, /Left out: The proxy edge/);
     });
 
   const guarded = {
@@ -225,10 +225,10 @@ describe('A table script', () => {
   };
   for (const [title, files] of Object.entries(unknown))
     it(`is a question if it connects with ${title}`, async (t) => {
-      const { run, asked, forProgram } = await tablesOf(t, files);
+      const { run, asked, forApiCaller } = await tablesOf(t, files);
       assert.deepEqual(run, []);
       assert.match(asked, /^Run "(?:node db\/init.js|python init_db.py)" to create the tables\?$/);
-      assert.match(forProgram, /may connect to another database/);
+      assert.match(forApiCaller, /may connect to another database/);
     });
 
   it('is a question if the app has got its host before the plan', async (t) => {
@@ -266,10 +266,10 @@ describe('Nothing is loaded unasked from', () => {
   };
   for (const [title, [files, why]] of Object.entries(cases))
     it(title, async (t) => {
-      const { run, asked, forProgram } = await tablesOf(t, files);
+      const { run, asked, forApiCaller } = await tablesOf(t, files);
       assert.deepEqual(run, []);
       assert.match(asked, /^Run .* to create the tables\?$/);
-      assert.match(forProgram, why);
+      assert.match(forApiCaller, why);
     });
 
   it('an ignored dump beside the schema, whose other rows are loaded', async (t) => {

@@ -91,10 +91,10 @@ describe('The owner is asked, and nothing runs for a program, with', () => {
   };
   for (const [title, files] of Object.entries(cases))
     it(title, async (t) => {
-      const { runs, asked, refusals, forProgram } = await runsOf(t, files);
+      const { runs, asked, refusals, forApiCaller } = await runsOf(t, files);
       assert.deepEqual([runs, refusals], [false, '']);
       assert.match(asked, /^Run /);
-      assert.match(forProgram, /The deploy does not run/);
+      assert.match(forApiCaller, /The deploy does not run/);
     });
 });
 
@@ -202,9 +202,9 @@ describe('A proxy before one app', () => {
   };
   for (const [title, [files, isRefused]] of Object.entries(cases))
     it(`${isRefused ? 'is refused' : 'is only a warning'} with ${title}`, async (t) => {
-      const { refusals, forProgram } = await planOf(t, files);
+      const { refusals, forApiCaller } = await planOf(t, files);
       assert.equal(refusals !== '', isRefused);
-      assert.match(forProgram, /(?:proxy|service) edge/);
+      assert.match(forApiCaller, /(?:proxy|service) edge/);
     });
 });
 

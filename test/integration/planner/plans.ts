@@ -10,7 +10,7 @@ import { offerOwnValues } from '../../../src/core/deploy/file/ownValues';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import { readTables } from '../../../src/core/deploy/file/readTables';
 import { NO_APP } from '../../../src/core/deploy/flow/file/readDeclared';
-import { warningsOfDraft } from '../../../src/core/deploy/flow/programQuestions';
+import { warningsOfDraft } from '../../../src/core/deploy/flow/apiCallerQuestions';
 import { draftFolder } from '../../../src/planner/plan/draftFolder';
 import { describeWriting } from '../../../src/core/deploy/drafts/writeDraft';
 import type { Choices } from '../../../src/core/deploy/drafts/planner';
@@ -63,7 +63,7 @@ export async function planIn(folder: string, choices: Choices = {}) {
     leftOut: texts(draft.leftOut),
     refusals: texts(draft.refusals),
     warnings: texts(draft.warnings),
-    forProgram: warningsOfDraft({ draft, warnings: [...draft.warnings, ...unanswered] }).join('\n'),
+    forApiCaller: warningsOfDraft({ draft, warnings: [...draft.warnings, ...unanswered] }).join('\n'),
     asked: draft.questions.map(({ title }) => title).join('\n'),
     values: Object.fromEntries(env.filter(([, value]) => typeof value === 'string' || value.generate !== undefined)),
     missing: env.flatMap(([name, value]) => (typeof value === 'object' && value.ask === true ? name : [])),

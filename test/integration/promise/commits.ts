@@ -13,7 +13,7 @@ const pushAfter = (name: string, prepare: (computer: Computer) => Promise<void>)
     const { memory } = trial.cluster;
     const computer = trial.cluster.addComputer();
     computer.commit({ Dockerfile, code: 'first' });
-    await computer.deployAsProgram(APP);
+    await computer.deployAsApiCaller(APP);
     await computer.pushCommit(APP, 'HEAD');
     await prepare(computer);
     const lookAtCode = () => ({ [`${APP} code`]: memory.running(APP)?.code ?? '' });

@@ -19,7 +19,7 @@ const editOf = (
     const computer = trial.cluster.addComputer(first);
     let said = '';
     const deploy = async () => {
-      const shown = await computer.deployAsProgram(APP);
+      const shown = await computer.deployAsApiCaller(APP);
       said = textOf(shown);
       return shown;
     };

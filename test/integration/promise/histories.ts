@@ -28,9 +28,9 @@ class History {
   async begin(): Promise<void> {
     const [computer] = this.#computers;
     computer.checkOut(this.#project.files(true));
-    await this.#play('deploy shop', () => computer.deployAsProgram('shop'));
-    await this.#play('deploy admin', () => computer.deployAsProgram('admin', 'admin'));
-    await this.#play('deploy docs', () => computer.deployAsProgram('docs', '', { dockerfile: 'Dockerfile.docs' }));
+    await this.#play('deploy shop', () => computer.deployAsApiCaller('shop'));
+    await this.#play('deploy admin', () => computer.deployAsApiCaller('admin', 'admin'));
+    await this.#play('deploy docs', () => computer.deployAsApiCaller('docs', '', { dockerfile: 'Dockerfile.docs' }));
   }
 
   async step(number: number): Promise<void> {
@@ -87,7 +87,7 @@ class History {
     const app = APPS[part];
     const main = part === 'admin' ? app : APPS.site;
     const place = part === 'admin' ? project.places.admin : '';
-    const deploy: Action = [`deploy ${main}`, () => computer.deployAsProgram(main, place)];
+    const deploy: Action = [`deploy ${main}`, () => computer.deployAsApiCaller(main, place)];
     const push: Action = [`push ${app}`, () => computer.push(app)];
     const rollBack = async () => {
       const earlier = this.trial.cluster.memory.record(app).releases.slice(1);
@@ -103,7 +103,7 @@ class History {
       deploy,
       push,
       push,
-      [`deploy ${app} without the plan`, () => computer.deployAsProgram(app, place, {})],
+      [`deploy ${app} without the plan`, () => computer.deployAsApiCaller(app, place, {})],
       [`roll ${app} back`, rollBack],
       ['set a value by hand', setValue],
     ]);

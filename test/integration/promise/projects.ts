@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterError } from '../../../src/core/model/errors';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { showPlan } from '../../../src/ui/deploy/forApiCaller';
 import { CLUSTER, CONTEXT, type Computer, type Files } from '../deploys/computer';
 import { listFiles } from './records';
 import type { Case, Trial } from './trial';
@@ -57,13 +57,13 @@ async function findMissing(computer: Computer): Promise<string[]> {
 
 /** If required values are missing, the program does what the refusal says. Resolves with whether the project runs. */
 async function deployFirst(trial: Trial, computer: Computer): Promise<boolean> {
-  if (await trial.step('deploy', () => computer.deployAsProgram(APP))) return true;
+  if (await trial.step('deploy', () => computer.deployAsApiCaller(APP))) return true;
   const missing = await findMissing(computer);
   if (missing.length === 0) return false;
   return await trial.step('deploy with the missing values', async () => {
     await computer.core.apps.create(CLUSTER, APP, CONTEXT);
     await computer.setConfig(APP, Object.fromEntries(missing.map((name) => [name, 'given'])));
-    return await computer.deployAsProgram(APP);
+    return await computer.deployAsApiCaller(APP);
   });
 }
 

@@ -28,7 +28,7 @@ export const laterDeployOf = (project: StoredProject): Case => ({
     const assertKept = (after: string): void =>
       assert.deepEqual(exposureOf(cluster.look()), before, `${after} has changed the paths or the access of an app.`);
 
-    await trial.step('deploy', () => computer.deployAsProgram(APP));
+    await trial.step('deploy', () => computer.deployAsApiCaller(APP));
     assertKept("A program's deploy");
     await pushEachApp(trial, computer);
     assertKept('A push');

@@ -14,7 +14,7 @@ import { hashOf } from '../../model/hash';
 import type { AppChanges } from '../../ports/apps';
 import { WITHOUT_LINE, type Difference, type FileSide } from './compare';
 import { declaredFields, lacksCount, liveValue, pathOf, restorableFields, type LiveApp } from './fields';
-import { filledHashes, HAD_SECRET, isOwnValue, lastTextOf } from './owner';
+import { filledHashes, HAD_SECRET, isOverridden, lastTextOf } from './owner';
 import { refersToAddress } from './references';
 
 type Edit = Pick<Difference, 'kind' | 'name' | 'wanted'>;
@@ -82,7 +82,7 @@ function filledOf(
     const waits = postponed.some((each) => each.id === id && each.verdict === 'change');
     const isUntouched = text === lastTextOf(live.record, id) && !applied.some((each) => each.id === id);
     // The app may have the value under an earlier address.
-    const kept = waits || (isUntouched && !isOwnValue(live, name)) ? old[id] : undefined;
+    const kept = waits || (isUntouched && !isOverridden(live, name)) ? old[id] : undefined;
     return [id, kept ?? hashOf(fillIn(text))] as const;
   });
   const secrets = fieldsOfKind(fields, 'secret').flatMap(([name]) => {

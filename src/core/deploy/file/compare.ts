@@ -15,7 +15,7 @@ import { variableOf } from '../../model/data/databaseNames';
 import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { NamedApp } from './appFile';
 import { declaredFields, lacksCount, liveFields, type LiveApp } from './fields';
-import { isOwnValue } from './owner';
+import { isOverridden } from './owner';
 import { referenceToDatabase, refersToStore } from './references';
 
 /**
@@ -86,7 +86,7 @@ const isSecret = (name: string, value: string): boolean =>
 
 /** Git has the text of such a value. A secret may have left the file only to be out of git, and data must stay within reach. */
 const isPlainValueOfFile = (app: LiveApp, name: string, value: string): boolean =>
-  !isOwnValue(app, name) && !isSecret(name, value) && !refersToStore(value) && !leadsToData(name, value);
+  !isOverridden(app, name) && !isSecret(name, value) && !refersToStore(value) && !leadsToData(name, value);
 
 function judgeRemoved(sides: Sides, app: LiveApp, declared: Fields): Verdict | undefined {
   const { kind, name, live, recorded, isGenerated, isLiveRecorded } = sides;
@@ -118,7 +118,7 @@ function judge(sides: Sides, app: LiveApp, declared: NamedApp): Verdict | undefi
   const isUndecided = record === undefined || (text === recorded && record.undecided.includes(id));
   if (live === wanted || (text === recorded && !isUndecided)) return undefined;
   if (kind === 'secret' && live !== undefined) return undefined;
-  if (kind === 'secret') return isOwnValue(app, name) ? 'conflict' : 'change';
+  if (kind === 'secret') return isOverridden(app, name) ? 'conflict' : 'change';
   // Every file has a number of web processes, but an app may have only workers.
   if (kind === 'count' && name === 'web' && isReleased && live === undefined) return undefined;
   if (kind === 'uploads' && live !== undefined) return 'left';
@@ -126,7 +126,7 @@ function judge(sides: Sides, app: LiveApp, declared: NamedApp): Verdict | undefi
   if (ONLY_RECORDED.includes(kind) && isUndecided && isReleased && (kind === 'stop' || app.databases.length > 0))
     return undefined;
   const former = record?.former?.[id];
-  if (kind === 'value' && isOwnValue(app, name) && !isLiveRecorded) return 'conflict';
+  if (kind === 'value' && isOverridden(app, name) && !isLiveRecorded) return 'conflict';
   // A line that returns unchanged must not undo an update of the addresses.
   if (kind === 'value') return former === text ? undefined : 'change';
   if (isUndecided && isReleased && (live !== undefined || record !== undefined)) return 'conflict';

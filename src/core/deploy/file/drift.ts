@@ -10,7 +10,7 @@ import {
 import type { AppSettings } from '../../model/apps/appSettings';
 import { titleOfCommand } from './describe';
 import { settingFields, type LiveApp } from './fields';
-import { isOwnValue } from './owner';
+import { isOverridden } from './owner';
 
 const TITLES: readonly (readonly [kind: FieldKind, title: (name: string) => string])[] = [
   ['count', (type) => `the number of ${type} processes`],
@@ -35,7 +35,7 @@ export function summarizeFile(record: FileRecord | undefined, config: LiveApp['c
     ownValues: [
       ...fieldsOfKind(record.fields, 'value'),
       ...fieldsOfKind(record.fields, 'secret').filter(([name]) => !Object.hasOwn(config, name)),
-    ].flatMap(([name]) => (isOwnValue({ record, config }, name) ? name : [])),
+    ].flatMap(([name]) => (isOverridden({ record, config }, name) ? name : [])),
     fields: Object.fromEntries(
       Object.entries(record.fields).filter(([id]) => TITLES.some(([kind]) => id.startsWith(fieldId(kind)))),
     ),

@@ -5,7 +5,7 @@ import type { AppChanges } from '../../ports/apps';
 import { changesOf } from './changes';
 import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
-import { describeOpenDoors, type UnappliedApp } from './doors';
+import { describeUnappliedRestrictions, type UnappliedApp } from './accessRestrictions';
 import type { LiveApp } from './fields';
 import { closedBy, exposedBy, startsWebByDefault } from './risks';
 import { mayHaveMoved } from './stranded';
@@ -18,7 +18,7 @@ const STORES: readonly FieldKind[] = ['database', 'vector', 'redis', 'uploads'];
 const hidesNewApp = ({ isReleased }: LiveApp, { kind, wanted }: Difference): boolean =>
   kind === 'public' && wanted === 'false' && !isReleased;
 
-function needsWindow(app: string, live: LiveApp, difference: Difference): boolean {
+function needsEditor(app: string, live: LiveApp, difference: Difference): boolean {
   const { kind, text, verdict } = difference;
   if (closedBy(app, difference) !== undefined) return verdict !== 'change' || !hidesNewApp(live, difference);
   if (verdict !== 'change') return false;
@@ -36,14 +36,14 @@ interface Pushed extends FileSide {
 
 function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
   const { declared, live, newApps } = pushed;
-  const needed = differences.filter((each) => needsWindow(declared.name, live, each));
+  const needed = differences.filter((each) => needsEditor(declared.name, live, each));
   const values = needed.filter(({ kind, text }) => kind === 'secret' && text === 'ask');
   const needs = [
     ...newApps.map(({ name, exists }) =>
       exists ? `Add the existing app ${name} to the site, which no deploy has completed` : `Create the app ${name}`,
     ),
     ...needed.map(describeChange),
-    ...describeOpenDoors(declared.name, pushed.named, pushed.fronts),
+    ...describeUnappliedRestrictions(declared.name, pushed.named, pushed.fronts),
   ];
   if (needs.length === 0) return;
   const advice =

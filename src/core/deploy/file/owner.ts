@@ -22,7 +22,7 @@ function filledHash({ record, config }: Values, name: string): string | undefine
 }
 
 /** Whether someone has set, changed or removed the value in the cluster. */
-export function isOwnValue(app: Values, name: string): boolean {
+export function isOverridden(app: Values, name: string): boolean {
   const live = liveValue(app.config, name);
   return filledHash(app, name) !== (live === undefined ? undefined : hashOf(live));
 }
@@ -49,7 +49,7 @@ export function withUpdatedAddresses(
 ): FileRecord {
   const app = { record, config };
   const updated = Object.entries(values).flatMap(([name, value]) =>
-    value === null || isOwnValue(app, name) ? [] : [[fieldId('value', name), hashOf(value)] as const],
+    value === null || isOverridden(app, name) ? [] : [[fieldId('value', name), hashOf(value)] as const],
   );
   return { ...record, filled: { ...filledHashes(app), ...Object.fromEntries(updated) } };
 }

@@ -16,7 +16,7 @@ import { readDomain } from '../../ssh/readDomain';
 import { untilDestroyed } from '../../steps/runningOperations';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import { fromContext } from '../source/buildContext';
-import { describeFirstPage, isGoodAnswer, warnOfSilence } from './deployNotes';
+import { describeHomePage, isGoodAnswer, warnOfSilence } from './deployNotes';
 import type { Advice } from '../diagnosis/rule';
 import { withoutUnknownCause } from '../diagnosis/diagnose';
 import { withMemberContext } from '../project/facts/memberContext';
@@ -172,7 +172,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
   const { status, refusal, answersAt } = visit;
   const httpsAddress =
     visit.needsHttps === true ? await localHttpsAddressOf(run, app).catch(() => undefined) : undefined;
-  const firstPage = released.isPrivate === true ? undefined : describeFirstPage(visit, httpsAddress);
+  const firstPage = released.isPrivate === true ? undefined : describeHomePage(visit, httpsAddress);
   const isAnswering = isGoodAnswer(status);
   // The app may have changed during the wait.
   if (!isAnswering) run.replies?.clear();

@@ -30,7 +30,7 @@ export const warnOfSilence = ({ isSilent }: Visit): string[] =>
  * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.
  * `httpsAddress` is the app's, if it has one on this computer.
  */
-export function describeFirstPage(visit: Visit, httpsAddress?: string): string | undefined {
+export function describeHomePage(visit: Visit, httpsAddress?: string): string | undefined {
   const { status, leadsTo, needsHttps, needsCertificate, isClosed, answersAt } = visit;
   if (leadsTo !== undefined) return `Its home page leads to ${leadsTo}, which this cluster does not serve.`;
   const notes = isClosed === true ? ['It stays closed to visitors until you turn maintenance off.'] : [];

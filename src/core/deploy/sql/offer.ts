@@ -6,7 +6,7 @@ import {
   type OpenSqlFiles,
   type SqlAnswer,
   type SqlOffer,
-  type SqlOrder,
+  type SqlChoice,
   type Tables,
 } from '../../model/deploys/tables';
 import { findWaiting } from './leftOut';
@@ -94,8 +94,8 @@ export function offerSql(tables: Tables, found: OpenSqlFiles): SqlOffer {
 }
 
 /** For a push or an API caller. The gate refuses the release if steps stay open. */
-export const answerTo = ({ steps, held }: SqlOffer, order: SqlOrder | undefined): SqlAnswer => ({
-  apply: order === 'apply' && held === undefined ? steps : [],
+export const answerTo = ({ steps, held }: SqlOffer, choice: SqlChoice | undefined): SqlAnswer => ({
+  apply: choice === 'apply' && held === undefined ? steps : [],
   dismiss: [],
   held,
 });

@@ -1,7 +1,7 @@
 /** What the nodes have seen a running app do wrong. */
 
 /** How long a change waits for the nodes to look at an app. */
-export const LOOK_MS = 15_000;
+export const APP_CHECK_MS = 15_000;
 
 export const FAILING_PATH = 'failingPath';
 /** Its subject is the app that was called. */

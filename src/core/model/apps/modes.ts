@@ -79,7 +79,7 @@ export const describeMaintenance = ({ maintenance }: AppModes): string =>
   maintenance === undefined ? 'off' : `on since ${formatUtc(maintenance.since)}`;
 
 /** As programs and the terminal's JSON have them. */
-export const modesForPrograms = (modes: AppModes = {}) => ({
+export const modesForApiCallers = (modes: AppModes = {}) => ({
   password: modes.password !== undefined,
   openPaths: modes.password?.open ?? [],
   jobs: modes.areJobsOff !== true,

@@ -23,7 +23,7 @@ export const describeErased = (app: string, data: readonly DataAtRisk[]): string
   `This change erases what the processes of ${app} have written to their own disks: ${joinNames(data.map(nameData), MAX_NAMED)}.`;
 
 const HOW_TO_KEEP = "To keep that data, click the warning under the app's row in VS Code, and copy it.";
-const ORDER_OF_PROGRAM = 'pass "eraseData": true';
+const HOW_TO_CONSENT = 'pass "eraseData": true';
 
 type WithWarnings = Pick<ClusterSnapshot, 'appWarnings' | 'processes'>;
 
@@ -37,7 +37,7 @@ function describeAppsWithData({ appWarnings = [], processes = [] }: WithWarnings
 }
 
 /** The same for a command that takes nodes down. It gives the warning for its result. @throws ClusterError invalidInput */
-export function requireOrderOnNodes(
+export function requireConsentOnNodes(
   cluster: WithWarnings,
   node: string | undefined,
   erasesData: boolean,
@@ -45,7 +45,7 @@ export function requireOrderOnNodes(
   const warning = describeAppsWithData(cluster, node);
   if (warning === undefined) return undefined;
   if (erasesData) return { warning };
-  throw invalidInput(`${warning} So nothing was changed. ${HOW_TO_KEEP} To erase it, ${ORDER_OF_PROGRAM}.`);
+  throw invalidInput(`${warning} So nothing was changed. ${HOW_TO_KEEP} To erase it, ${HOW_TO_CONSENT}.`);
 }
 
 /** For the question before nodes go down. */

@@ -97,8 +97,8 @@ export interface SqlAnswer {
 }
 
 /** What a push or a program wants done with new steps. */
-export const SQL_ORDERS = ['apply', 'skip'] as const;
-export type SqlOrder = (typeof SQL_ORDERS)[number];
+export const SQL_CHOICES = ['apply', 'skip'] as const;
+export type SqlChoice = (typeof SQL_CHOICES)[number];
 
 /** It stands for the hash of a first file that must never run. Such a file has no text, and only begins the record. */
 export const SKIPPED_HASH = 'skipped';

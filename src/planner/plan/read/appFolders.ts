@@ -46,7 +46,7 @@ const LANGUAGES = [
 function hasApp(folder: string, names: readonly string[], atTop: readonly string[]): boolean {
   const has = (files: readonly string[], pattern: RegExp): boolean => files.some((file) => pattern.test(file));
   if (has(names, OTHER_SERVER)) return true;
-  if (sideByName(folder) === 'pages') return has(names, /\.html$|^pubspec\.yaml$/);
+  if (sideByName(folder) === 'frontEnd') return has(names, /\.html$|^pubspec\.yaml$/);
   return (
     /^(?:back-?end|server)$/i.test(folder) &&
     LANGUAGES.some(({ source, list }) => has(names, source) && !has(atTop, list))
@@ -110,7 +110,7 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
     .filter((each) => !isBesideTheSite(each.name) && (each.names.has('Dockerfile') || sideOf(each.name, each)))
     .sort((a, b) => Number(sideByName(a.name) === undefined) - Number(sideByName(b.name) === undefined));
   const names = projects.map(({ name }) => name);
-  if (wanted.length === 0 && sideOf(TOP, outline) !== 'pages') return NO_APP_FOLDERS;
+  if (wanted.length === 0 && sideOf(TOP, outline) !== 'frontEnd') return NO_APP_FOLDERS;
   const read: AppFolder[] = [];
   for (const each of [{ ...withoutOtherServers(outline), name: TOP }, ...wanted.slice(0, MAX_READ)]) {
     const { name } = each;

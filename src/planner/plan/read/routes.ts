@@ -139,12 +139,12 @@ function findFixedAddress(texts: Texts): Routes['fixedAddress'] {
 /** Where pages are rendered during the build, a call with a host is a browser's only in a file that says so. */
 function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'browserCalls' | 'browserCallsBehindBase'> {
   const hasSources = texts.some(([file]) => file.startsWith('src/'));
-  const isOfPages = (file: string): boolean =>
+  const isOfFrontEnd = (file: string): boolean =>
     hasSources
       ? /^(?:src|public|app|pages|components)\/|\.html$/.test(file)
       : !/^(?:scripts|tools|bin)\/|^[^/]*\.config\./.test(file);
   const inPages = texts.filter(
-    ([file, text]) => isOfPages(file) && !/["'](?:server-only|node:\w+|fs)["']|^#!/.test(text),
+    ([file, text]) => isOfFrontEnd(file) && !/["'](?:server-only|node:\w+|fs)["']|^#!/.test(text),
   );
   const isPrerendered = texts.some(
     ([file, text]) => file === 'package.json' && /"(?:next|nuxt|astro|gatsby|@sveltejs\/kit)":/.test(text),

@@ -5,10 +5,10 @@ import type { Outline } from '../../facts/folder';
 import { packagesOf } from '../../../core/deploy/project/facts/manifest';
 import { chooseRecipes, isRecipe, isStatic, type Recipe } from '../../recipe/recipes';
 
-export type Side = 'pages' | 'server';
+export type Side = 'frontEnd' | 'server';
 
 const OF_SERVER = /back-?end|server|(?:^|[-_.])(?:api|back|be)(?:$|[-_.])/i;
-const OF_PAGES = /front|client|(?:^|[-_.])(?:web(?:app|site|ui)?|ui|spa|fe)$/i;
+const OF_FRONT_END = /front|client|(?:^|[-_.])(?:web(?:app|site|ui)?|ui|spa|fe)$/i;
 /** The words in the name of a folder that is no part of a site. */
 const BESIDE_THE_SITE = [
   'docs?|documentation|examples?|samples?|storybook|templates|old|legacy|archive',
@@ -30,7 +30,7 @@ export const isBesideTheSite = (folder: string): boolean => IS_BESIDE.test(folde
 export function sideByName(name: string): Side | undefined {
   const last = path.posix.basename(name);
   if (OF_SERVER.test(last)) return 'server';
-  if (OF_PAGES.test(last)) return 'pages';
+  if (OF_FRONT_END.test(last)) return 'frontEnd';
   return name.includes('/', 1) ? sideByName(path.posix.dirname(name)) : undefined;
 }
 
@@ -42,11 +42,11 @@ export const rendersPages = ({ node }: Outline): boolean =>
 /** Undefined: it is a library, or nothing shows what it is. */
 export function sideOf(name: string, outline: Outline): Side | undefined {
   const [found] = chooseRecipes(outline, NO_CODE);
-  if (found !== undefined && isRecipe(found) && isStatic(found)) return 'pages';
+  if (found !== undefined && isRecipe(found) && isStatic(found)) return 'frontEnd';
   if (found !== undefined && 'misfit' in found && found.misfit === 'library') return undefined;
   const named = sideByName(name);
   if (named !== undefined) return named;
   if ([...outline.names].some((file) => OTHER_SERVER.test(file))) return 'server';
   if (found === undefined || !isRecipe(found)) return undefined;
-  return found.kind === 'nodeServer' && rendersPages(outline) ? 'pages' : 'server';
+  return found.kind === 'nodeServer' && rendersPages(outline) ? 'frontEnd' : 'server';
 }

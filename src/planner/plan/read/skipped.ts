@@ -45,5 +45,5 @@ export function describeSkipped(skipped: Skipped): readonly Note[] {
   const { source } = skipped;
   return skipped.kind === 'unusedKeys'
     ? noteUnusedKeys(skipped.keys, source, skipped.service)
-    : [{ text: textOf(skipped), source, isForPrograms: MAY_HIDE_NEEDS.includes(skipped.kind) }];
+    : [{ text: textOf(skipped), source, isForApiCallers: MAY_HIDE_NEEDS.includes(skipped.kind) }];
 }

@@ -30,7 +30,7 @@ function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundin
   const kept = keptItemsOf(value);
   if (kept.includes('*')) return undefined;
   // A request that a path sends to the API keeps the host of the pages.
-  const apps = site?.api === app ? [app, site.pages] : [app];
+  const apps = site?.api === app ? [app, site.frontEnd] : [app];
   return listLike(value, [
     ...kept,
     ...apps.flatMap((each) => [refer(each, 'host'), refer(each, 'localHost')]),

@@ -45,7 +45,7 @@ export function isPartOfAddress(name: string, texts: Texts): boolean {
 }
 
 /** It says where the pages themselves are served. */
-export const isBaseOfPages = (name: string, texts: Texts): boolean =>
+export const isBaseOfFrontEnd = (name: string, texts: Texts): boolean =>
   isOnlyInConfiguration(name, texts) || findUses(name, texts).lines.some((line) => /basename|History\(/.test(line));
 
 /** No path in the code has this segment, and no other value may bring it. */
@@ -81,15 +81,15 @@ function findBase({ texts }: Code): string[] {
 }
 
 /** The path that the value needs so that the calls reach the API's routes. Undefined: the code does not show it. */
-export function findPathByUse(name: string, pages: Texts, api: Code): string | undefined {
-  const { lines } = findUses(name, pages);
+export function findPathByUse(name: string, frontEnd: Texts, api: Code): string | undefined {
+  const { lines } = findUses(name, frontEnd);
   // The code may choose between the value and the address for development.
   const [forDevelopment] = lines.flatMap(
     (line) => /[?:] ?["']http:\/\/localhost:\d+([\w/-]*)["']/.exec(line)?.[1] ?? [],
   );
   if (forDevelopment !== undefined) return forDevelopment;
   const base = findBase(api);
-  const calls = findCalledPaths(name, pages);
+  const calls = findCalledPaths(name, frontEnd);
   if (calls.length === 0) return base.length === 0 ? '' : undefined;
   const starts = calls.map((path) => path.split('/').find(Boolean));
   const firstInCalls = base.findIndex((segment) => starts.includes(segment));

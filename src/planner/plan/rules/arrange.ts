@@ -24,12 +24,12 @@ const canBuild = ({ part }: Candidate): boolean => part.build?.problem === undef
 
 /** A server that can't be built still counts as an API, so that its pages don't go live without a word. */
 function listChoices(candidates: readonly Candidate[]): Choice[] {
-  const pages = candidates.filter((each) => each.side === 'pages' && canBuild(each));
+  const frontEnds = candidates.filter((each) => each.side === 'frontEnd' && canBuild(each));
   const servers = candidates
     .filter(({ side }) => side === 'server')
     .sort((a, b) => Number(canBuild(b)) - Number(canBuild(a)));
-  if (pages.length === 0) return servers.filter(canBuild).map((main) => ({ main }));
-  return pages.flatMap((main): Choice[] => (servers.length === 0 ? [{ main }] : servers.map((api) => ({ main, api }))));
+  if (frontEnds.length === 0) return servers.filter(canBuild).map((main) => ({ main }));
+  return frontEnds.flatMap((main): Choice[] => (servers.length === 0 ? [{ main }] : servers.map((api) => ({ main, api }))));
 }
 
 /** Marks the apps to which a proxy sends requests, and the names by which they are called. */
@@ -57,7 +57,7 @@ function withCallers(layout: Layout): Layout {
 function nameOtherFolders(layout: Layout, parts: readonly Part[], { main, api }: Choice): Note[] {
   if ([main, api].every((each) => each === undefined || each.part.services.length > 0)) return [];
   const deployed = [main.folder, api?.folder, ...parts.map((part) => folderOfPart(part, layout.folders.read))];
-  const built = [main, api].flatMap((each) => [...(each?.pages ?? []), ...(each?.part.needs.siblings ?? [])]);
+  const built = [main, api].flatMap((each) => [...(each?.frontEnds ?? []), ...(each?.part.needs.siblings ?? [])]);
   return layout.folders.projects
     .filter((name) => !deployed.some((folder) => folder?.name === name) && !built.includes(name))
     .map((name) => ({
@@ -72,8 +72,8 @@ const refuseUnbuilt = (candidates: readonly Candidate[]): Note[] =>
   );
 
 /** The image of a subfolder has nothing of the folders beside it. */
-function refuseFilesOutside({ folders }: Layout, { main: { folder, part, pages = [] }, api }: Choice): Note[] {
-  if (folder === undefined || api !== undefined || pages.length + part.services.length > 0) return [];
+function refuseFilesOutside({ folders }: Layout, { main: { folder, part, frontEnds = [] }, api }: Choice): Note[] {
+  if (folder === undefined || api !== undefined || frontEnds.length + part.services.length > 0) return [];
   return [...folder.routes.servedFolders]
     .filter(
       ([name]) =>
@@ -106,8 +106,8 @@ function applyChoice(layout: Layout, choice: Choice): Arrangement {
   const built = withoutDevServer(main);
   const link = findLink({ ...main, part: built }, api, layout);
   const hasOwnAddress = link.way === 'address' && link.doubt === undefined;
-  const pages = { ...built, isStatic: link.isStatic };
-  return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
+  const frontEnd = { ...built, isStatic: link.isStatic };
+  return { ...common, link, parts: [frontEnd, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }
 
 export function arrange(layout: Layout, subfolders?: readonly string[]): Arrangement {
@@ -121,8 +121,8 @@ export function arrange(layout: Layout, subfolders?: readonly string[]): Arrange
     return layout.parts.length === 1 ? asWritten : withCallers(asWritten);
   }
   const options = picked === undefined && choices.length > 1 ? choices.map(namesOf) : undefined;
-  const lostPages = candidates.filter(({ side }) => side === 'pages' && choice.main.side === 'server');
-  const refusals = [...layout.refusals, ...refuseUnbuilt(lostPages), ...refuseFilesOutside(layout, choice)];
+  const lostFrontEnds = candidates.filter(({ side }) => side === 'frontEnd' && choice.main.side === 'server');
+  const refusals = [...layout.refusals, ...refuseUnbuilt(lostFrontEnds), ...refuseFilesOutside(layout, choice)];
   const arranged = applyChoice(layout, choice);
   return { ...arranged, ...withCallers(arranged), options, refusals };
 }

@@ -17,7 +17,7 @@ export interface Candidate {
   /** Undefined: its code was not read. */
   readonly folder: AppFolder | undefined;
   /** The folders of the pages that its own image builds and serves. */
-  readonly pages?: readonly string[];
+  readonly frontEnds?: readonly string[];
 }
 
 /** A build of the open folder may have its code beside its Dockerfile, or in a folder that is named like its service or its Dockerfile. */
@@ -102,10 +102,10 @@ function listSubfolders(top: AppFolder, subfolders: readonly AppFolder[]): Candi
   const all = subfolders.map((folder) => {
     const candidate = toCandidate(folder, top, subfolders.length === 1);
     const { build } = candidate.part;
-    const pages = subfolders.filter((each) => build !== undefined && isBuiltInto(each, folder, build));
-    return { ...candidate, pages: pages.map(({ name }) => name) };
+    const frontEnds = subfolders.filter((each) => build !== undefined && isBuiltInto(each, folder, build));
+    return { ...candidate, frontEnds: frontEnds.map(({ name }) => name) };
   });
-  return all.filter(({ name }) => !all.some(({ pages }) => pages.includes(name)));
+  return all.filter(({ name }) => !all.some(({ frontEnds }) => frontEnds.includes(name)));
 }
 
 /** Such a service runs the code of a mount, which nodes don't have. */

@@ -19,16 +19,16 @@ function withFilesOfTop(own: Contents, folder: AppFolder, top: AppFolder, isAlon
     ...each,
     source: path.posix.relative(`/${folder.name}`, `/${each.source}`),
   });
-  const isPages = folder.side === 'pages' && !isAlone;
+  const isFrontEnd = folder.side === 'frontEnd' && !isAlone;
   const isWanted = ({ name }: Variable): boolean =>
-    isAlone || isPublicName(name) === isPages || own.reads.some((read) => read.name === name);
+    isAlone || isPublicName(name) === isFrontEnd || own.reads.some((read) => read.name === name);
   const taken = (variables: readonly Variable[]): Variable[] =>
     variables.filter(isWanted).map((each) => ({ ...moved(each), own: each.own && moved(each.own) }));
   const values = {
     ownVariables: [...own.ownVariables, ...taken(above.ownVariables)],
     examples: [...own.examples, ...taken(above.examples)],
   };
-  if (isPages || own.otherHosts === undefined || above.otherHosts === undefined) return { ...own, ...values };
+  if (isFrontEnd || own.otherHosts === undefined || above.otherHosts === undefined) return { ...own, ...values };
 
   const ofTop = above.otherHosts;
   // A command that names the subfolder is meant to run above it.

@@ -32,12 +32,12 @@ export function runsOwnServer({ part: { needs, services }, folder }: Candidate):
 }
 
 /** Browsers reach another service, while they don't reach both halves of the site. So it may be their way in, whatever its image is. */
-function hasOtherEntrance(pages: Part, api: Part, { parts }: Layout): boolean {
-  const own = new Set([...pages.services, ...api.services].map(({ name }) => name));
+function hasOtherEntrance(frontEnd: Part, api: Part, { parts }: Layout): boolean {
+  const own = new Set([...frontEnd.services, ...api.services].map(({ name }) => name));
   const others = parts.filter(
     ({ services }) => !services.some((each) => own.has(each.name) || uses(api.services, each)),
   );
-  return others.some(isPublished) && !(isPublished(api) && isPublished(pages));
+  return others.some(isPublished) && !(isPublished(api) && isPublished(frontEnd));
 }
 
 /** The rules of the web server in the image of the pages. A Dockerfile may write its configuration itself. */
@@ -56,15 +56,15 @@ const rulesInFolders = ({ folders }: Layout): ProxyRule[] =>
   );
 
 /** `prefixes` are those of the API's routes. */
-export function findFront(pages: Candidate, api: Candidate, layout: Layout, prefixes: readonly string[]): Front {
+export function findFront(frontEnd: Candidate, api: Candidate, layout: Layout, prefixes: readonly string[]): Front {
   const hosts = hostsOf(api.part);
   const leadsToApi = ({ host, prefix }: ProxyRule): boolean => hosts.includes(host ?? '') || prefixes.includes(prefix);
   const inFolders = rulesInFolders(layout);
   const rewrites = inFolders.filter(
     ({ source }) =>
-      pages.folder?.isStatic === false && source.startsWith(path.posix.join(pages.folder.name, 'next.config')),
+      frontEnd.folder?.isStatic === false && source.startsWith(path.posix.join(frontEnd.folder.name, 'next.config')),
   );
-  const inImage = rulesInImage(pages.part);
+  const inImage = rulesInImage(frontEnd.part);
   const kept = [...inImage, ...rewrites].filter(leadsToApi);
   // A variable in the configuration gets its value from the plan.
   const arrives = ({ host, keepsHost }: ProxyRule): boolean =>
@@ -74,9 +74,9 @@ export function findFront(pages: Candidate, api: Candidate, layout: Layout, pref
   const services = [...layout.others, ...layout.parts.flatMap((part) => part.services)];
   const ofServices = services.flatMap(rulesOfProxy);
   const isInCompose =
-    hasOtherEntrance(pages.part, api.part, layout) ||
+    hasOtherEntrance(frontEnd.part, api.part, layout) ||
     services.some(({ role, isRouted }) => role === 'proxy' || isRouted) ||
-    pages.part.services.some(({ volumes }) => volumes.some(({ target }) => isServerConfiguration(target)));
+    frontEnd.part.services.some(({ volumes }) => volumes.some(({ target }) => isServerConfiguration(target)));
   const others = [...ofServices, ...inImage, ...inFolders];
   if (
     isInCompose ||
@@ -86,6 +86,6 @@ export function findFront(pages: Candidate, api: Candidate, layout: Layout, pref
     return { doubt: 'leftOutProxy', rules: others.filter(leadsToApi) };
   if (layout.folders.proxy === 'unsearched') return { doubt: 'unsearched', rules: [] };
 
-  const texts = [...(pages.part.needs.serverFiles?.values() ?? [])];
+  const texts = [...(frontEnd.part.needs.serverFiles?.values() ?? [])];
   return { doubt: texts.some((text) => text === '' || GUARD.test(text)) ? 'guarded' : undefined, rules: [] };
 }

@@ -44,32 +44,32 @@ const NEVER_SENT = /^\/(?:health-check|assets|static|[._].*)$/;
 const MAX_PREFIXES = 20;
 
 /** The prefixes below which the API has its routes. If a proxy removes one, the API does not have it. */
-function findCommonPrefixes(pages: Routes, api: Routes): string[] {
+function findCommonPrefixes(frontEnd: Routes, api: Routes): string[] {
   const mounted = API_PREFIXES.filter((prefix) => api.topLevelRoutes.has(prefix));
   const declared = API_PREFIXES.filter((prefix) => api.routesOnAnyLevel.has(prefix)).slice(0, 1);
   // The code of the API may be in a language whose routes are not found.
-  const assumed = api.routesOnAnyLevel.size === 0 && pages.mentionedPaths.has('/api') ? ['/api'] : [];
+  const assumed = api.routesOnAnyLevel.size === 0 && frontEnd.mentionedPaths.has('/api') ? ['/api'] : [];
   const isStripped = (prefix: string): boolean =>
-    pages.proxies.some((rule) => rule.prefix === prefix && rule.isStripped);
+    frontEnd.proxies.some((rule) => rule.prefix === prefix && rule.isStripped);
   return [...[...declared, ...assumed].filter((prefix) => !isStripped(prefix)), ...mounted];
 }
 
 /** The further paths of the API that the pages call. */
-function findCalledPrefixes(pages: Routes, api: Routes, hasCommon: boolean): string[] {
-  const proxied = pages.proxies
+function findCalledPrefixes(frontEnd: Routes, api: Routes, hasCommon: boolean): string[] {
+  const proxied = frontEnd.proxies
     .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.routesOnAnyLevel.has(prefix)))
     .map(({ prefix }) => prefix);
-  const called = [...pages.callsWithoutHost.keys(), ...pages.callsBehindBase.keys()];
+  const called = [...frontEnd.callsWithoutHost.keys(), ...frontEnd.callsBehindBase.keys()];
   const mounted = [...api.topLevelRoutes.keys()].filter(
-    (each) => pages.mentionedPaths.has(each) && !pages.pageRoutes.has(each),
+    (each) => frontEnd.mentionedPaths.has(each) && !frontEnd.pageRoutes.has(each),
   );
   if (hasCommon)
     return [
       ...proxied,
-      ...mounted.filter((each) => each === '/ws' || (pages.spellsApiPrefix && called.includes(each))),
+      ...mounted.filter((each) => each === '/ws' || (frontEnd.spellsApiPrefix && called.includes(each))),
     ];
   // Such calls are relative to the prefix that the proxy removes.
-  if (pages.proxies.some(({ isStripped }) => isStripped)) return proxied;
+  if (frontEnd.proxies.some(({ isStripped }) => isStripped)) return proxied;
   return [...proxied, ...mounted, ...called.filter((each) => api.routesOnAnyLevel.has(each))];
 }
 
@@ -85,13 +85,13 @@ const variablesOf = ({ part: { services, needs, build } }: Candidate) =>
   ]);
 
 /** The file of a public value that the plan points to the API: by its name, or by the port that the API has on the user's computer. */
-function findAddressValue(pages: Candidate, api: Candidate, isStatic: boolean): string | undefined {
+function findAddressValue(frontEnd: Candidate, api: Candidate, isStatic: boolean): string | undefined {
   const ports = [
     ...api.part.services.flatMap((service) => service.ports.map(({ published }) => published)),
     ...variablesOf(api).flatMap((each) => (each.name === 'PORT' ? sampleOf(each) : [])),
   ];
-  const { pageTexts } = pages.part.needs;
-  return variablesOf(pages).find((each) => {
+  const { pageTexts } = frontEnd.part.needs;
+  return variablesOf(frontEnd).find((each) => {
     const { name } = each;
     if (!isPublicName(name) || isOnlyInConfiguration(name, pageTexts)) return false;
     const port = /^\w+:\/\/(?:localhost|127\.0\.0\.1):(\d+)/.exec(sampleOf(each))?.[1];
@@ -102,12 +102,12 @@ function findAddressValue(pages: Candidate, api: Candidate, isStatic: boolean): 
 }
 
 /** The API becomes public unasked only if static pages call it, and no proxy of the project stands before it. */
-export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link {
-  const own = pages.folder?.routes ?? NO_ROUTES;
+export function findLink(frontEnd: Candidate, api: Candidate, layout: Layout): Link {
+  const own = frontEnd.folder?.routes ?? NO_ROUTES;
   const answers = api.folder?.routes ?? NO_ROUTES;
-  const front = findFront(pages, api, layout, [...API_PREFIXES, ...answers.topLevelRoutes.keys()]);
+  const front = findFront(frontEnd, api, layout, [...API_PREFIXES, ...answers.topLevelRoutes.keys()]);
   const calls = { ...own, proxies: [...own.proxies, ...front.rules] };
-  const isStatic = pages.folder?.isStatic === true || servesOnlyFiles(pages.part);
+  const isStatic = frontEnd.folder?.isStatic === true || servesOnlyFiles(frontEnd.part);
   const ownsApi = !isStatic && calls.ownApi !== undefined;
   const common = findCommonPrefixes(calls, answers);
   const called = findCalledPrefixes(calls, answers, common.length > 0);
@@ -128,13 +128,13 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
     own.proxies.find((rule) => rule.prefix === prefix)?.source ??
     (isStatic ? callOfBrowsers(prefix) : own.callsWithoutHost.get(prefix));
   const call = found.map(callOf).find((file) => file !== undefined);
-  const addressValue = findAddressValue(pages, api, isStatic);
-  const evidence = call === undefined ? addressValue : path.posix.join(pages.folder?.name ?? '', call);
+  const addressValue = findAddressValue(frontEnd, api, isStatic);
+  const evidence = call === undefined ? addressValue : path.posix.join(frontEnd.folder?.name ?? '', call);
   const isTaken = ownsApi && prefixes.some((prefix) => `${prefix}/`.startsWith('/api/'));
   const hasPrefix = (declared.length > 0 || found.some((prefix) => API_PREFIXES.includes(prefix))) && !isTaken;
   const way = addressValue !== undefined && !hasPrefix ? 'address' : 'paths';
 
-  const isRendered = !isStatic || runsOwnServer(pages);
+  const isRendered = !isStatic || runsOwnServer(frontEnd);
   const doubts: readonly (PathDoubt | false | undefined)[] = [
     front.doubt === 'passedOn' && front.doubt,
     isTaken && way === 'paths' && 'ownApi',

@@ -44,7 +44,7 @@ function judgeProxy(proxy: ActiveService, apps: readonly App[], link: Link | und
   remarks.leaveOut(
     source,
     `The proxy ${service}, because the cluster's own routers take its place${servesFiles ? '. The app has to serve its static files itself' : ''}`,
-    { isForPrograms: true },
+    { isForApiCallers: true },
   );
   if (hasAccessRules(proxy, apps)) remarks.refuse(source, describeOpened(service, isDividing));
   else if (isDividing && !isSite)

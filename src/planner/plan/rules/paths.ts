@@ -96,7 +96,7 @@ function writePaths({ sheet }: App, api: App, link: Link): readonly string[] {
     sheet.leaveOut(
       api.build?.place ?? '',
       `The routes of the API below ${joinNames(others, Infinity)}. Requests for them go to the front end instead. If a link, a login or a webhook needs one of them, add it to the paths that are sent to the API`,
-      { isForPrograms: true },
+      { isForApiCallers: true },
     );
   const hidden = link.prefixes.filter((prefix) => link.pageRoutes.has(prefix));
   if (hidden.length > 0)
@@ -174,12 +174,12 @@ function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
 }
 
 /** Returns the site as its values see it. */
-export function connectSite(layout: Arrangement, [pages, api]: readonly App[], remarks: Remarks): Site | undefined {
+export function connectSite(layout: Arrangement, [frontEnd, api]: readonly App[], remarks: Remarks): Site | undefined {
   const { link } = layout;
-  if (pages === undefined) return undefined;
+  if (frontEnd === undefined) return undefined;
   if (link === undefined || api === undefined) {
-    judgeCalls(pages, layout, undefined, remarks);
-    warnOfHostHeader(pages.services.flatMap(rulesOfProxy), remarks);
+    judgeCalls(frontEnd, layout, undefined, remarks);
+    warnOfHostHeader(frontEnd.services.flatMap(rulesOfProxy), remarks);
     return undefined;
   }
   if (api.sheet.isOffered || api.build?.problem !== undefined) {
@@ -190,9 +190,9 @@ export function connectSite(layout: Arrangement, [pages, api]: readonly App[], r
     return undefined;
   }
   const { isStatic, stripped, answers } = link;
-  const prefixes = writePaths(pages, api, link);
+  const prefixes = writePaths(frontEnd, api, link);
   const site = {
-    pages: pages.key,
+    frontEnd: frontEnd.key,
     api: api.key,
     prefixes,
     isApiPublic: !isPrivateApp(api),
@@ -201,6 +201,6 @@ export function connectSite(layout: Arrangement, [pages, api]: readonly App[], r
     answers,
   };
   judgeApi(api, site);
-  judgeCalls(pages, layout, site, remarks);
+  judgeCalls(frontEnd, layout, site, remarks);
   return forValues(site, link);
 }

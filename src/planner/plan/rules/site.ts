@@ -1,6 +1,6 @@
 /** Two apps of a folder that are one site: its pages, and the API that they call. */
 export interface Site {
-  readonly pages: string;
+  readonly frontEnd: string;
   readonly api: string;
   /** The routers send these from the address of the pages to the API. */
   readonly prefixes: readonly string[];

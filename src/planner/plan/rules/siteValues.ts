@@ -6,7 +6,7 @@ import { findText, type Code } from '../../../core/deploy/project/facts/code';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
 import {
   findPathByUse,
-  isBaseOfPages,
+  isBaseOfFrontEnd,
   isOnlyInConfiguration,
   isPartOfAddress,
   lacksApiSegment,
@@ -19,7 +19,7 @@ import { isPlaceholder, sampleOf } from './valueSigns';
 
 const OF_ADDRESS = 'APP BASE ROOT URL URI HOST ORIGIN ENDPOINT ADDRESS DOMAIN PUBLIC PROD PRODUCTION';
 const OF_API = `${OF_ADDRESS} API BACK END SERVER REST HTTP GRAPHQL WS SOCKET WEBSOCKET IO INTERNAL PROXY TARGET REACT NEXT NUXT DJANGO FAST EXPRESS`;
-const OF_PAGES = `${OF_ADDRESS} CORS ALLOW ALLOWED TRUSTED WHITELIST ORIGINS URLS CLIENT FRONT END FE WEB UI SIDE BACKEND DJANGO CSRF SOCKET`;
+const OF_FRONT_END = `${OF_ADDRESS} CORS ALLOW ALLOWED TRUSTED WHITELIST ORIGINS URLS CLIENT FRONT END FE WEB UI SIDE BACKEND DJANGO CSRF SOCKET`;
 /** Where the development servers of front ends listen. */
 const PAGE_PORTS = ['5173', '5174', '4173', '4200', '4321'];
 /** Browsers take `/./users` for `/users`. An empty value would give way to the default after `||`, and `//users` is a host. */
@@ -40,7 +40,7 @@ export function namesApi(name: string): boolean {
 
 /** Static pages that read a value such as `VITE_BASE_URL` put it before their calls, unless it says where they are served. */
 export const isBaseOfCalls = (name: string, texts: Code['texts']): boolean =>
-  /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) && name !== 'PUBLIC_URL' && !isBaseOfPages(name, texts);
+  /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) && name !== 'PUBLIC_URL' && !isBaseOfFrontEnd(name, texts);
 
 /** Its sample is the API's service, or the API on the developer's computer. */
 function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, apiNeeds }: Surroundings): boolean {
@@ -49,9 +49,9 @@ function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, a
   if (service !== undefined) return typeof service === 'object' && service.app === site.api;
   if (!isLocal(host) && host !== '0.0.0.0') return false;
   const owner = localPorts.get(port)?.app;
-  if (owner !== undefined && owner !== site.api && owner !== site.pages) return false;
+  if (owner !== undefined && owner !== site.api && owner !== site.frontEnd) return false;
   // The server of the pages may have routes of its own, and pass the calls on.
-  if (owner === site.pages && !site.isStatic) return namesApi(name) && (site.isApiPublic || site.prefixes.length > 0);
+  if (owner === site.frontEnd && !site.isStatic) return namesApi(name) && (site.isApiPublic || site.prefixes.length > 0);
   const apiPorts = apiNeeds?.variables.filter((each) => /^(?:APP_|API_|SERVER_)?PORT$/.test(each.name)).map(sampleOf);
   return namesApi(name) || owner === site.api || (port !== '' && apiPorts?.includes(port) === true);
 }
@@ -108,28 +108,28 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   if (!isRouted) return site.isApiPublic ? mark(site.api) + path.slice(stripped.length) : undefined;
   // A bare path also fits every later domain, and HTTPS.
   if (site.isStatic && scheme === 'http' && !needsWholeAddress(name, pageTexts)) return path || SAME_ORIGIN;
-  return mark(site.pages) + path;
+  return mark(site.frontEnd) + path;
 }
 
 /** For the built pages of a server that serves them itself. */
 export function findAddressInOneApp(value: Value, around: Surroundings): string | undefined {
   const { app, needs } = around;
   if (findText(needs.code, /./, SERVES_FILES).length === 0) return undefined;
-  return findApiAddress(value, { pages: app, api: app, prefixes: [''], isApiPublic: true, isStatic: true }, around);
+  return findApiAddress(value, { frontEnd: app, api: app, prefixes: [''], isApiPublic: true, isStatic: true }, around);
 }
 
 /** For a value of the API that allows the pages' origin, or links to them. */
-export function findPagesAddress(value: Value, site: Site): string | undefined {
+export function findFrontEndAddress(value: Value, site: Site): string | undefined {
   const { name, sample, written } = value;
   const near = parseAddress(itemsOf(value).find(isNear) ?? '');
-  const isNamed = /CORS|ORIGIN|FRONT|(?:CLIENT|FE|WEB|UI)\w*(?:UR[LI]|HOST)/i.test(name) && consistsOf(name, OF_PAGES);
+  const isNamed = /CORS|ORIGIN|FRONT|(?:CLIENT|FE|WEB|UI)\w*(?:UR[LI]|HOST)/i.test(name) && consistsOf(name, OF_FRONT_END);
   if (!isNamed && !PAGE_PORTS.includes(near?.port ?? '')) return undefined;
   if (/^(?:true|false|[01]|localhost)$/i.test(sample) || written?.includes('*') === true) return undefined;
   const isList = itemsOf(value).length > 1 || value.isJson === true || sample.startsWith('["');
   if (written !== undefined && near === undefined && !isList && sample.includes('.')) return undefined;
   // An origin has no path, not even a slash.
   const path = /CORS|ORIGIN/i.test(name) ? '' : (near?.path ?? '');
-  return listLike(value, [refer(site.pages, 'url') + path, ...(isList ? keptItemsOf(value) : [])]);
+  return listLike(value, [refer(site.frontEnd, 'url') + path, ...(isList ? keptItemsOf(value) : [])]);
 }
 
 /** The API puts its own address into links and callbacks, which browsers follow through the address of the pages. */
@@ -140,5 +140,5 @@ export function findOwnAddress({ name, sample, written }: Value, site: Site, aro
   const isOwn = isLocal(host)
     ? isNamed || around.localPorts.get(port)?.app === site.api
     : isNamed && written === undefined && isPlaceholder(sample);
-  return isOwn ? refer(site.prefixes.length > 0 ? site.pages : site.api, 'url') + path : undefined;
+  return isOwn ? refer(site.prefixes.length > 0 ? site.frontEnd : site.api, 'url') + path : undefined;
 }

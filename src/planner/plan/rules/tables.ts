@@ -163,7 +163,7 @@ function explainUnusedSql({ sheet }: App, { sql }: TableFiles, isAll: boolean): 
     );
   else
     for (const { name, flaw } of isUnexplained ? unfit : archives)
-      if (flaw !== undefined) sheet.leaveOut(name, `${name}, which ${FLAWS[flaw]}`, { isForPrograms: true });
+      if (flaw !== undefined) sheet.leaveOut(name, `${name}, which ${FLAWS[flaw]}`, { isForApiCallers: true });
 }
 
 /** SQL that creates tables, and that no script of the project reads. */

@@ -28,8 +28,8 @@ function scriptsOf({ outline: { node } }: AppFolder, ...names: string[]): string
 const buildScriptsOf = (top: AppFolder): string =>
   scriptsOf(top, 'install', 'postinstall', 'prebuild', 'build', 'heroku-postbuild');
 
-const serves = ({ routes }: AppFolder, pages: AppFolder): boolean =>
-  routes.servedFolders.has(path.posix.basename(pages.name));
+const serves = ({ routes }: AppFolder, frontEnd: AppFolder): boolean =>
+  routes.servedFolders.has(path.posix.basename(frontEnd.name));
 
 /** Such a server has pages of its own, and a front end beside it only adds scripts and styles. */
 export const hasTemplates = ({ outline }: AppFolder): boolean =>
@@ -54,24 +54,24 @@ export function isIncluded(folder: AppFolder, top: AppFolder, { text }: Build, a
 }
 
 /** The server's own Dockerfile builds these pages too, as that of a workspace's member can. */
-export const isBuiltInto = (pages: AppFolder, server: AppFolder, { text }: Build): boolean =>
-  pages.isStatic && pages !== server && serves(server, pages) && mentions(stepsOf(text), pages);
+export const isBuiltInto = (frontEnd: AppFolder, server: AppFolder, { text }: Build): boolean =>
+  frontEnd.isStatic && frontEnd !== server && serves(server, frontEnd) && mentions(stepsOf(text), frontEnd);
 
 /** Its scripts install and build all of it, and start one server that also serves the pages. */
 function joinsSubfolders(top: AppFolder, subfolders: readonly AppFolder[]): boolean {
   const scripts = buildScriptsOf(top);
   const isInstalled = top.outline.node?.isWorkspace === true || INSTALLS.test(scripts);
-  const isServed = (pages: AppFolder): boolean =>
-    (scripts.includes('build') || recipeOf(pages.outline)?.kind === 'site') &&
-    subfolders.some((server) => server !== pages && serves(server, pages));
-  return isInstalled && (subfolders.length === 1 || subfolders.filter(({ side }) => side === 'pages').every(isServed));
+  const isServed = (frontEnd: AppFolder): boolean =>
+    (scripts.includes('build') || recipeOf(frontEnd.outline)?.kind === 'site') &&
+    subfolders.some((server) => server !== frontEnd && serves(server, frontEnd));
+  return isInstalled && (subfolders.length === 1 || subfolders.filter(({ side }) => side === 'frontEnd').every(isServed));
 }
 
 /** A Dockerfile could be written for the open folder, but that only has scripts or a manual for the apps below it. */
 export function onlyLeadsToSubfolders(top: AppFolder, subfolders: readonly AppFolder[]): boolean {
   const recipe = recipeOf(top.outline);
   const named = subfolders.map(({ name }) => sideByName(name));
-  if (recipe?.kind === 'site') return named.includes('server') && (recipe.root === 'docs' || named.includes('pages'));
+  if (recipe?.kind === 'site') return named.includes('server') && (recipe.root === 'docs' || named.includes('frontEnd'));
   if (recipe?.kind !== 'nodeServer') return false;
   const start = `${top.outline.web ?? ''} ${scriptsOf(top, 'start:prod', 'start')}`;
   const { entries = [], pages = new Set() } = top.outline.node ?? {};
@@ -83,7 +83,7 @@ export function onlyLeadsToSubfolders(top: AppFolder, subfolders: readonly AppFo
 
 /** What the open folder has, although no Dockerfile can be written for it. */
 export function findUnbuiltSide({ outline: { node, python, go } }: AppFolder): Side | undefined {
-  if (node !== undefined && node.pages.size > 0) return 'pages';
+  if (node !== undefined && node.pages.size > 0) return 'frontEnd';
   const hasServer = node !== undefined && SERVER_PACKAGES.some((name) => name in node.manifest.dependencies);
   return hasServer || (python?.list ?? go) !== undefined ? 'server' : undefined;
 }

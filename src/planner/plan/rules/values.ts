@@ -14,7 +14,7 @@ import {
   findAddressInOneApp,
   findApiAddress,
   findOwnAddress,
-  findPagesAddress,
+  findFrontEndAddress,
   isForApi,
   namesApi,
 } from './siteValues';
@@ -59,10 +59,10 @@ const RULES: readonly Rule[] = [
   replaceUnfitChoice,
   replaceFormerApi,
   pointToApi,
-  pointToPages,
+  pointToFrontEnd,
   findApiOfSingleApp,
   fillInAddress,
-  replaceLocalhostInPages,
+  replaceLocalhostInFrontEnd,
   leaveToBuild,
   generateAppSecret,
   generateSigningKey,
@@ -172,7 +172,7 @@ function fillInPort(value: Value, { port, variables, site, app }: Surroundings):
   if (!/^(?:APP|API|SERVER|BACKEND|HTTP|WEB|LISTEN)_(?:CONTAINER_)?PORT$/.test(name) || port === undefined)
     return undefined;
   const isOpen = isRead === true && lacksDefault !== false && (value.value ?? fallback) === undefined;
-  const isOwnPort = site?.pages !== app && variables.get('PORT')?.isRead !== true;
+  const isOwnPort = site?.frontEnd !== app && variables.get('PORT')?.isRead !== true;
   return isOpen && isOwnPort ? madeUp(String(port)) : undefined;
 }
 
@@ -233,7 +233,7 @@ function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefin
 /** Whatever its name is, the API has a route for each path that the pages append to it. */
 function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefined {
   const { site, app, needs } = around;
-  if (site?.pages !== app || site.answers === undefined || !/^\w+$/.test(value.name)) return undefined;
+  if (site?.frontEnd !== app || site.answers === undefined || !/^\w+$/.test(value.name)) return undefined;
   const paths = findAppendedPaths(value.name, needs.pageTexts);
   const address = paths.length > 0 && paths.every(site.answers) ? findApiAddress(value, site, around) : undefined;
   return address === undefined ? undefined : { ...madeUp(address), isApi: true };
@@ -241,24 +241,24 @@ function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefi
 
 function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
   const { site, app } = around;
-  if (site?.pages !== app || !isForApi(value, site, around)) return undefined;
+  if (site?.frontEnd !== app || !isForApi(value, site, around)) return undefined;
   const address = findApiAddress(value, site, around);
   if (address !== undefined) return { ...madeUp(address), isApi: true };
   // With an empty default, the pages call their own address.
   return value.sample === '' && value.fallback === '' ? undefined : { ask: 'apiAddress' };
 }
 
-function pointToPages(value: Value, around: Surroundings): Outcome | undefined {
+function pointToFrontEnd(value: Value, around: Surroundings): Outcome | undefined {
   const { site, app } = around;
   if (site?.api !== app) return undefined;
-  const origin = findPagesAddress(value, site);
+  const origin = findFrontEndAddress(value, site);
   if (origin !== undefined) return set(origin);
   const own = findOwnAddress(value, site, around);
   return own === undefined ? undefined : set(own);
 }
 
 /** What the pages get if the plan sets nothing. */
-function textInPages({ name, written, own, fallback }: Value, { builtIn, needs }: Surroundings): string | undefined {
+function textInFrontEnd({ name, written, own, fallback }: Value, { builtIn, needs }: Surroundings): string | undefined {
   const inDockerfile = new RegExp(String.raw`\s${name}=["']?([^\s"'$]+)`).exec(needs.image.text)?.[1];
   return written ?? inDockerfile ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
 }
@@ -267,7 +267,7 @@ function textInPages({ name, written, own, fallback }: Value, { builtIn, needs }
 function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undefined {
   const { name, lacksDefault } = value;
   if (!isPublicName(name) || !namesApi(name) || around.internalHosts.length > 0) return undefined;
-  const text = textInPages(value, around);
+  const text = textInFrontEnd(value, around);
   // With a path as their default, the pages call their own address already.
   if (value.fallback?.startsWith('/') === true && text === value.fallback && value.written === undefined) return {};
   const lacksAddress = text === undefined ? lacksDefault === true : isLocal(hostIn(name, text));
@@ -278,10 +278,10 @@ function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undef
 }
 
 /** In a page, localhost is the visitor's computer. */
-function replaceLocalhostInPages(value: Value, around: Surroundings): Outcome | undefined {
+function replaceLocalhostInFrontEnd(value: Value, around: Surroundings): Outcome | undefined {
   const { name } = value;
   const buildsPages = /\b(?:node|npm|pnpm|yarn|bun)\b/.test(around.needs.image.text);
-  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInPages(value, around) ?? ''))) return undefined;
+  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInFrontEnd(value, around) ?? ''))) return undefined;
   const isOwnAddress = /^(?:APP|SITE|FRONTEND|CLIENT)_URL$/.test(withoutPublicPrefix(name));
   return isOwnAddress ? set(refer(around.app, 'url')) : { ask: 'localhost' };
 }

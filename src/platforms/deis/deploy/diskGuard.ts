@@ -5,7 +5,7 @@ import { parseDf, type FileSystemUse } from '../../../core/parse/df';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** Ceph's monitor ends when less than this share of the disk is free. */
 const CEPH_SHARE = 0.05;
 const MAX_CEPH_MB = 4096;
@@ -30,7 +30,7 @@ export async function guardDisk<T>(
   let full: ClusterError | undefined;
   const watch = async (): Promise<void> => {
     while (full === undefined) {
-      await run.provider.clock.sleep(LOOK_MS, signal);
+      await run.provider.clock.sleep(POLL_MS, signal);
       // A busy node may miss one poll.
       const disk = await readDisk(node, signal).catch(() => undefined);
       if (disk === undefined || disk.freeMb >= reserveMb(disk)) continue;

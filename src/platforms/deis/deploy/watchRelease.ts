@@ -5,7 +5,7 @@ import { readMemberStatus } from '../../../core/provision/memberStatus';
 import type { Run } from '../../../core/ports/step';
 import type { Disposable } from '../../../core/ports/host';
 
-const LOOK_MS = 30_000;
+const POLL_MS = 30_000;
 
 export interface ReleaseWatch extends Disposable {
   /** The same run. It also ends when the release will never be completed. */
@@ -55,6 +55,6 @@ async function findLoss(run: Run): Promise<ClusterError> {
       run.signal.throwIfAborted();
       if (ClusterError.is(error, 'quorumLost')) return error;
     }
-    await clock.sleep(LOOK_MS, run.signal);
+    await clock.sleep(POLL_MS, run.signal);
   }
 }

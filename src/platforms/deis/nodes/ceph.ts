@@ -12,7 +12,7 @@ import { refuseToBreakMajority, releaseMonitor, removeMonitor, removeStoppedMoni
 /** Deis keeps three copies of all data, each on another node. */
 const COPIES = 3;
 /** Ceph reports the new state of its data some seconds after a change. */
-const FIRST_LOOK_MS = 10_000;
+const FIRST_CHECK_MS = 10_000;
 const MAX_COPYING_MS = 15 * 60_000;
 /** A monitor of a node that swaps. */
 const MAX_STARTING_MS = 10 * 60_000;
@@ -142,7 +142,7 @@ interface LeavingOsd {
 /** The data of a running node must be copied first. The data of a dead node is lost, so waiting for it has a limit. */
 async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: LeavingOsd): Promise<void> {
   const { clock } = run.provider;
-  if (isOut) await clock.sleep(FIRST_LOOK_MS, run.signal);
+  if (isOut) await clock.sleep(FIRST_CHECK_MS, run.signal);
   const where = isOut ? ` without ${node.name}` : '';
   let percent = 0;
   const sinceCheck = new Stopwatch(clock);

@@ -1,5 +1,5 @@
 import type { NodeSnapshot } from '../../../core/model/cluster/snapshot';
-import type { Look, UnitView } from '../../../core/ports/units';
+import type { UnitReading, UnitView } from '../../../core/ports/units';
 import type { FleetSeen } from './fleetSeen';
 
 /** After a boot or a loss of quorum, a node needs some seconds to register with fleet again. */
@@ -9,11 +9,11 @@ const isListed = ({ machines }: Pick<FleetSeen, 'machines'>, machineId: string |
   machines.some(({ id }) => id === machineId);
 
 /** Records for how long a node has been answering without being one of fleet's machines. */
-export function noteAbsence(look: Look<FleetSeen>): void {
-  const { before } = look;
-  const { machineId } = look.node;
+export function noteAbsence(reading: UnitReading<FleetSeen>): void {
+  const { before } = reading;
+  const { machineId } = reading.node;
   if (before === undefined || machineId === undefined || isListed(before, machineId)) return;
-  look.update((seen = before, { on }) => {
+  reading.update((seen = before, { on }) => {
     const since = seen.absences?.[machineId]?.since ?? on;
     return { ...seen, absences: { ...seen.absences, [machineId]: { since, isLong: on - since >= REGISTRATION_MS } } };
   });

@@ -1,4 +1,4 @@
-import type { Look, UnitWatch } from '../../../core/ports/units';
+import type { UnitReading, UnitWatch } from '../../../core/ports/units';
 import type { Clients } from '../clients/clients';
 import { DOMAIN_KEY } from '../clients/storedConfig';
 import { isPlatformUnit } from '../model/platformUnits';
@@ -13,17 +13,17 @@ import { keepAbsences, noteAbsence } from './absences';
 
 export const createFleetWatch = (clients: Clients): UnitWatch<FleetSeen> => ({
   schema: fleetSeen,
-  readCluster: (look) => readFleet(clients, look),
-  async readNode(look) {
-    noteAbsence(look);
-    await readCrashedUnits(look);
+  readCluster: (reading) => readFleet(clients, reading),
+  async readNode(reading) {
+    noteAbsence(reading);
+    await readCrashedUnits(reading);
   },
   readStart: readUnitStart,
   describe: describeUnits,
 });
 
-async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promise<void> {
-  const { connection, spec, signal } = look;
+async function readFleet({ fleet, etcd }: Clients, reading: UnitReading<FleetSeen>): Promise<void> {
+  const { connection, spec, signal } = reading;
   const [machines, units, listed, domain] = await Promise.all([
     fleet.listMachines(connection, signal),
     fleet.listUnits(connection, signal),
@@ -38,7 +38,7 @@ async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promi
     platform.length > 0 && hasRoomForRouter(spec, platform)
       ? parseRouterCount(await etcd.getKey(connection, ROUTER_COUNT_KEY, signal))
       : undefined;
-  look.update((before, arrival) => ({
+  reading.update((before, arrival) => ({
     machines,
     units: units.map(toUnitSeen),
     instances,
@@ -51,11 +51,11 @@ async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promi
 }
 
 /** One report of fleet does not prove that a unit has recovered, so its node is asked how long it has been up. */
-async function readCrashedUnits(look: Look<FleetSeen>): Promise<void> {
-  const { before, connection, signal } = look;
-  const { machineId = '' } = look.node;
+async function readCrashedUnits(reading: UnitReading<FleetSeen>): Promise<void> {
+  const { before, connection, signal } = reading;
+  const { machineId = '' } = reading.node;
   const names = crashedOn(before?.crashes ?? {}, machineId);
   if (before === undefined || names.length === 0) return;
   const upMs = await readUpTimes(connection, names, signal);
-  look.update((seen = before) => ({ ...seen, crashes: withUpTimes(seen.crashes ?? {}, machineId, upMs) }));
+  reading.update((seen = before) => ({ ...seen, crashes: withUpTimes(seen.crashes ?? {}, machineId, upMs) }));
 }

@@ -1,5 +1,5 @@
 /** VS Code updates the extension by itself, so an outage may find a cluster in which no agent has the gate yet. */
-import { LOOK_MS, isAboutData, withoutDismissed } from '../../../core/model/apps/checks';
+import { APP_CHECK_MS, isAboutData, withoutDismissed } from '../../../core/model/apps/checks';
 import { describeErased } from '../../../core/model/cluster/diskLoss';
 import { ClusterError } from '../../../core/model/errors';
 import { refusedForApi } from '../../../core/model/gate';
@@ -9,7 +9,7 @@ import { readApp } from './agentApps';
 
 /** The known warnings count if the nodes can't look. */
 async function findData(run: Run, app: string) {
-  const limit = run.provider.clock.deadline(LOOK_MS, run.signal);
+  const limit = run.provider.clock.deadline(APP_CHECK_MS, run.signal);
   const { warnings } = await callCluster({ ...run, signal: limit.signal }, 'checkApp', { app, moment: 'beforeDeploy' })
     .catch(() => readApp(run, app))
     .finally(() => limit.dispose());

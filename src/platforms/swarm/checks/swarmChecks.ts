@@ -3,7 +3,7 @@ import { FILE_MARK } from '../../../protocol/checks';
 import { callCluster, streamCluster, type Progress } from '../client';
 
 export const swarmChecks: AppChecks = {
-  look: async (run, app) => (await callCluster(run, 'checkApp', { app, moment: 'afterDeploy' })).warnings,
+  check: async (run, app) => (await callCluster(run, 'checkApp', { app, moment: 'afterDeploy' })).warnings,
 
   async readData(run, app, receiver) {
     const onEvent = (event: Progress): void => {

@@ -1,7 +1,7 @@
 import { isFailingNow } from '../../../core/model/cluster/apps';
 import * as v from 'valibot';
 import { withoutDismissed } from '../../../core/model/apps/checks';
-import type { Look, UnitWatch } from '../../../core/ports/units';
+import type { UnitReading, UnitWatch } from '../../../core/ports/units';
 import { UNITS, type App, type NodeStatus, type Part } from '../../../protocol';
 import { recentEnds } from '../../../protocol/recentEnds';
 import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
@@ -22,14 +22,14 @@ export const swarmWatch: UnitWatch<SwarmSeen> = {
 };
 
 /** Two calls, however many apps there are. */
-async function readCluster(look: Look<SwarmSeen>): Promise<void> {
-  const { connection, signal } = look;
+async function readCluster(reading: UnitReading<SwarmSeen>): Promise<void> {
+  const { connection, signal } = reading;
   const [{ members }, { apps, alerts, production }] = await Promise.all([
     readStatusInQuorum(connection, signal),
     callAgent(connection, 'apps', {}, signal),
   ]);
   const machines = members.filter(({ answers }) => answers).map(({ id, address }) => ({ id, primaryIp: address }));
-  look.update((seen = NOTHING_SEEN, { at }) => {
+  reading.update((seen = NOTHING_SEEN, { at }) => {
     const wanted = apps.flatMap(({ name, processes, incidents = [] }) =>
       processes.map((process) => ({
         id: toProcessId(name, process),
@@ -54,11 +54,11 @@ function summarizeApps(apps: readonly App[]): SwarmSeen['apps'] {
   };
 }
 
-async function readNode(look: Look<SwarmSeen>): Promise<void> {
-  const { instanceId } = look.node;
-  const status = await readStatus(look.connection, look.signal).catch((error: unknown) => {
+async function readNode(reading: UnitReading<SwarmSeen>): Promise<void> {
+  const { instanceId } = reading.node;
+  const status = await readStatus(reading.connection, reading.signal).catch((error: unknown) => {
     if (failedWith(error, 'agentDown')) return undefined;
-    look.update((seen = NOTHING_SEEN) => {
+    reading.update((seen = NOTHING_SEEN) => {
       const last = seen.reports[instanceId];
       return last === undefined
         ? seen
@@ -67,7 +67,7 @@ async function readNode(look: Look<SwarmSeen>): Promise<void> {
     throw error;
   });
   const upkeep = status && (await readUpkeep(status));
-  look.update((seen = NOTHING_SEEN, { on, away }) => {
+  reading.update((seen = NOTHING_SEEN, { on, away }) => {
     const reports = Object.entries(seen.reports).map(([id, report]): [string, Report] => [
       id,
       away.includes(report.machineId ?? '') ? { ...report, isOld: true } : report,

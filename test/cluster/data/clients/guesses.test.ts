@@ -1,7 +1,7 @@
 /** A program's first deploy of a site in which the plan can only guess. `integration/planner/planGuesses` has the other cases. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { programQuestions } from '../../../../src/core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../../../src/core/deploy/flow/apiCallerQuestions';
 import { MINUTE } from '../../../../src/core/model/measures';
 import { folderOf, visit } from '../../apps/apps';
 import { runPlan } from '../../deploy/firstDeploy';
@@ -41,7 +41,7 @@ it('A guess exposes nothing and runs nothing', { timeout: 15 * MINUTE }, async (
   const warnings: string[] = [];
   let output = '';
   const write = (text: string) => void (output += text);
-  const questions = programQuestions(cluster.operator.databases, { step: (_, work) => work(context) }, warnings);
+  const questions = apiCallerQuestions(cluster.operator.databases, { step: (_, work) => work(context) }, warnings);
   const { folder } = folderOf(FILES);
   const results = await runPlan(cluster, 'staff', folder, (_, work) => work({ ...context, write }), questions);
   const { address } = results.at(-1) ?? assert.fail();

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { it, type TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
 import { visitApp } from '../../../../src/agent/apps/visit';
-import { describeFirstPage, warnOfSilence } from '../../../../src/core/deploy/release/deployNotes';
+import { describeHomePage, warnOfSilence } from '../../../../src/core/deploy/release/deployNotes';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 
 /** The router's part. It can let the visit's time run out. */
@@ -45,7 +45,7 @@ for (const [healthCheck, answersAt] of [
     const answer: OnRequest = (socket, _, request) =>
       socket.end(`HTTP/1.1 ${request.startsWith('GET /up ') ? 200 : 404} X\r\ncontent-length: 0\r\n\r\n`);
     const visit = await visitWith(t, answer, { ...DEFAULT_SETTINGS, healthCheck });
-    assert.deepEqual([visit.answersAt, describeFirstPage(visit) === undefined], [answersAt, answersAt !== undefined]);
+    assert.deepEqual([visit.answersAt, describeHomePage(visit) === undefined], [answersAt, answersAt !== undefined]);
   });
 
 it('A port that takes a request and stays silent is named at the end of a deploy', async (t) =>

@@ -8,7 +8,7 @@ import { readPorts } from '../../dockerfile/exposedPorts';
 import { withStage } from '../../dockerfile/stages';
 import { buildOf } from '../../file/appFile';
 import { withKey } from '../../file/edit';
-import { nodeMbOf } from '../../file/forProgram';
+import { nodeMbOf } from '../../file/forApiCaller';
 import { parseAppFile } from '../../file/parse';
 import type { FileAnswer } from '../../file/proposal';
 import { escapeReferences } from '../../file/references';

@@ -3,7 +3,7 @@ import type { FolderReader } from '../../../ports/programs';
 import { parseProcfile } from '../../../parse/procfile';
 import { buildOf, type NamedApp } from '../../file/appFile';
 import { show, titleOfCommand } from '../../file/describe';
-import { describeSlips } from '../../file/slips';
+import { describeLikelyMistakes } from '../../file/likelyMistakes';
 import type { ComparedFile } from './proposeFile';
 
 /** Whether a Procfile's line for this type would run. */
@@ -15,7 +15,7 @@ function leavesToProcfile({ release, processes }: NamedApp, type: string): boole
 
 export async function readWarnings(folders: FolderReader, { folder, file, apps }: ComparedFile): Promise<string[]> {
   const declared = apps.map((each) => each.declared);
-  const warnings = describeSlips(file, declared);
+  const warnings = describeLikelyMistakes(file, declared);
   for (const app of declared) {
     const build = buildOf(app);
     const text = build && (await folders.readText(folder, `${build.place}Procfile`).catch(() => undefined));

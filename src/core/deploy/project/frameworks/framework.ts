@@ -25,7 +25,7 @@ export interface Note {
   /** The file that says so. Empty if none does. */
   readonly source: string;
   /** A program, which sees no plan, gets it as a warning of its first deploy. */
-  readonly isForPrograms?: boolean;
+  readonly isForApiCallers?: boolean;
 }
 
 export interface Command {

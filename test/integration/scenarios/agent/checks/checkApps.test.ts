@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../../../src/agent/apps/changes/change';
 import { AppChecks, checkApp } from '../../../../../src/agent/checks/checkApps';
 import { copyData } from '../../../../../src/agent/checks/copyData';
-import { findUnusedVariable } from '../../../../../src/agent/checks/look';
+import { findUnusedVariable } from '../../../../../src/agent/checks/checkRunningApp';
 import { dismissWarning, warningsOf } from '../../../../../src/agent/checks/warnings';
 import type { WrittenData } from '../../../../../src/agent/checks/writtenData';
 import { readApp, updateApp } from '../../../../../src/agent/cluster/appRecord';

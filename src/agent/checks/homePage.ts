@@ -149,7 +149,7 @@ async function findOtherProtocol(site: Site): Promise<Finding[]> {
 }
 
 /** `isComplete` is false if the app has not shown its first page. */
-export async function checkFirstPage(site: Site): Promise<{ findings: Finding[]; isComplete: boolean }> {
+export async function inspectHomePage(site: Site): Promise<{ findings: Finding[]; isComplete: boolean }> {
   const seen: Answer[] = [];
   let page: Answer | undefined;
   for (const origin of site.origins.toSpliced(LIMITS.origins - 1, Math.max(0, site.origins.length - LIMITS.origins))) {

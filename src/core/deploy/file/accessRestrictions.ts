@@ -19,7 +19,7 @@ export const isInFrontOf = ({ isPrivate, paths }: AppSettings, target: string): 
   !isPrivate && paths.some(({ app }) => app === target);
 
 /** The changes of these apps that would close a door of `target`, or one in front of it. */
-export const describeOpenDoors = (
+export const describeUnappliedRestrictions = (
   target: string,
   named: readonly NamedApp[],
   unapplied: readonly UnappliedApp[],
@@ -36,10 +36,10 @@ export const describeOpenDoors = (
     );
 
 /** For a deploy of only one app of a site. @throws ClusterError invalidInput */
-export function refuseOpenDoors(target: string, named: readonly NamedApp[], unapplied: readonly UnappliedApp[]): void {
-  const doors = describeOpenDoors(target, named, unapplied);
-  if (doors.length === 0) return;
+export function refuseUnappliedRestrictions(target: string, named: readonly NamedApp[], unapplied: readonly UnappliedApp[]): void {
+  const restrictions = describeUnappliedRestrictions(target, named, unapplied);
+  if (restrictions.length === 0) return;
   refuse(
-    `Nothing was built, because ${APP_FILE} takes access away, which this deploy of ${target} would not apply: ${doors.join('; ')}. Deploy the whole folder as ${named[0]?.name ?? target} once.`,
+    `Nothing was built, because ${APP_FILE} takes access away, which this deploy of ${target} would not apply: ${restrictions.join('; ')}. Deploy the whole folder as ${named[0]?.name ?? target} once.`,
   );
 }

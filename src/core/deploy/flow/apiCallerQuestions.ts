@@ -7,15 +7,15 @@ import { isBilled } from '../../model/machines/providers';
 import type { ClusterSnapshot } from '../../model/cluster/snapshot';
 import type { ProposedDraft } from './shared/deployment';
 import type { AppInCluster, DeployDisplay, DeployQuestions } from './shared/caller';
-import { obstaclesForProgram } from '../file/forProgram';
+import { obstaclesForApiCaller } from '../file/forApiCaller';
 import type { FileProposal, NewStore } from '../file/proposal';
 
-const IN_WINDOW = 'or run Deploy This Folder in VS Code';
+const IN_EDITOR = 'or run Deploy This Folder in VS Code';
 
 const refusal = (message: string): Promise<never> => Promise.reject(invalidInput(message));
 
 const describeKeptData = ({ cluster, app }: AppInCluster): string =>
-  `${cluster.name} has kept the data of an earlier app named ${app}. Choose another name, ${IN_WINDOW}.`;
+  `${cluster.name} has kept the data of an earlier app named ${app}. Choose another name, ${IN_EDITOR}.`;
 
 const refuseKeptData = (where: AppInCluster): Promise<never> => refusal(describeKeptData(where));
 
@@ -36,7 +36,7 @@ export async function findStoreRefusal(
     if ([found, ...found.further].some(({ existing }) => existing === 'kept'))
       return describeKeptData({ cluster, app });
     if (found.setup?.hasSmallNodes === true && isBilled(cluster))
-      return `The nodes of ${cluster.name} are too small for a database. Run Resize Nodes, ${IN_WINDOW}.`;
+      return `The nodes of ${cluster.name} are too small for a database. Run Resize Nodes, ${IN_EDITOR}.`;
   }
   return undefined;
 }
@@ -49,13 +49,13 @@ function requireDeployable({ app, proposal, refusals }: ProposedDraft): FileProp
     ...refused.map((each) => `Only a user can agree to this change of ${each.app}: ${each.text}.`),
   ];
   if (proposal === undefined || causes.length > 0)
-    throw invalidInput(`Nothing was created. ${causes.join(' ')} Correct that, ${IN_WINDOW}.`);
+    throw invalidInput(`Nothing was created. ${causes.join(' ')} Correct that, ${IN_EDITOR}.`);
   const missing = proposal.secrets
     .filter(({ isOptional }) => !isOptional)
     .map((each) => (each.app === app ? each.name : `${each.name} of ${each.app}`));
   if (missing.length > 0)
     throw invalidInput(
-      `Nothing was created, because these required variables are missing: ${joinNames(missing, Infinity)}. Create the app and set them, ${IN_WINDOW}.`,
+      `Nothing was created, because these required variables are missing: ${joinNames(missing, Infinity)}. Create the app and set them, ${IN_EDITOR}.`,
     );
   return proposal;
 }
@@ -63,11 +63,11 @@ function requireDeployable({ app, proposal, refusals }: ProposedDraft): FileProp
 /** What a user would see in the plan or be asked, before a program's first deploy goes on with the safe side. */
 export const warningsOfDraft = ({ draft, warnings }: Pick<ProposedDraft, 'draft' | 'warnings'>): string[] => [
   ...warnings.map(({ text }) => text),
-  ...draft.leftOut.flatMap(({ text, isForPrograms }) => (isForPrograms === true ? `Left out: ${text}.` : [])),
+  ...draft.leftOut.flatMap(({ text, isForApiCallers }) => (isForApiCallers === true ? `Left out: ${text}.` : [])),
 ];
 
 /** `warnings` gets what a user would have been asked. */
-export function programQuestions(
+export function apiCallerQuestions(
   databases: DatabaseOperations,
   display: Pick<DeployDisplay, 'step'>,
   warnings: string[] = [],
@@ -79,7 +79,7 @@ export function programQuestions(
 
   return {
     hasUser: false,
-    confirmSlips(sentences) {
+    confirmLikelyMistakes(sentences) {
       warnings.push(...sentences);
       return Promise.resolve();
     },
@@ -91,7 +91,7 @@ export function programQuestions(
       return { choice: 'unattended', values: new Map(), isSaved: false };
     },
     async confirmFile(proposal, cluster) {
-      const [obstacle] = obstaclesForProgram(proposal);
+      const [obstacle] = obstaclesForApiCaller(proposal);
       if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle}`);
       await refuseStores(cluster, proposal.stores);
       return { choice: 'unattended', values: new Map() };
@@ -108,7 +108,7 @@ export function programQuestions(
     async confirmDatabases(where, _plan, wanted) {
       if (wanted.some(({ existing }) => existing === 'kept')) await refuseKeptData(where);
       if (wanted.some(({ hasOwnValue }) => hasOwnValue))
-        throw invalidInput(`${where.app} has a database URL of its own. Remove that variable, ${IN_WINDOW}.`);
+        throw invalidInput(`${where.app} has a database URL of its own. Remove that variable, ${IN_EDITOR}.`);
     },
     confirmKeptRedis: refuseKeptData,
     // Its plan has a shared folder only on this computer.

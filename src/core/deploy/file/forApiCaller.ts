@@ -15,7 +15,7 @@ const refusalsOf = ({ changes }: FileProposal): string[] =>
     );
 
 /** Whole sentences. With any, a program's deploy is refused. */
-export function obstaclesForProgram(proposal: FileProposal): string[] {
+export function obstaclesForApiCaller(proposal: FileProposal): string[] {
   const missing = missingOf(proposal).map(({ app, name }) => (app === proposal.app ? name : `${name} of ${app}`));
   const advice = 'Set them, after creating the app if it is new, or run Deploy This Folder in VS Code.';
   return [
@@ -38,7 +38,7 @@ function textOf({ secrets }: FileProposal, { app, kind, text, difference }: Prop
 }
 
 /** In the form of a plan. Its lines are the changes, of which a program gets the chosen ones. */
-export const describeFileForProgram = (
+export const describeFileForApiCaller = (
   proposal: FileProposal,
   apps: readonly string[],
   warnings: readonly string[],

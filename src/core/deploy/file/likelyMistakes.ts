@@ -82,7 +82,7 @@ function* judgeApp(app: DeclaredApp, keys: readonly string[]): Generator<[JSONPa
 }
 
 /** `apps` are those that are deployed. */
-export function describeSlips(file: AppFile, apps: readonly DeclaredApp[] = file.apps): string[] {
+export function describeLikelyMistakes(file: AppFile, apps: readonly DeclaredApp[] = file.apps): string[] {
   const keys = file.apps.map(({ key }) => key);
   return apps
     .flatMap((app) =>

@@ -1,8 +1,8 @@
 /** What a program or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
-import { describeFileForProgram } from '../../file/forProgram';
+import { describeFileForApiCaller } from '../../file/forApiCaller';
 import type { FileProposal } from '../../file/proposal';
 import { appsWithSql } from '../file/proposeFile';
-import { findStoreRefusal, warningsOfDraft } from '../programQuestions';
+import { findStoreRefusal, warningsOfDraft } from '../apiCallerQuestions';
 import type { FolderRequest } from '../shared/deployment';
 import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
@@ -19,13 +19,13 @@ const NO_CHANGES: Omit<FileProposal, 'app'> = {
 };
 
 /** It has the form of the answer for a file, but names none. */
-export async function describeDraftForProgram(flow: Flow, request: FolderRequest & { readonly app: string }) {
+export async function describeDraftForApiCaller(flow: Flow, request: FolderRequest & { readonly app: string }) {
   const { app, subfolders } = request;
   const drafted = await readDraft(flow, await findSource(flow, request, app), { subfolders });
   const proposed = await compareDraft(flow, request, app, drafted);
   const { proposal = { app, ...NO_CHANGES }, compared, draft } = proposed;
   const apps = compared?.apps.map(({ declared }) => declared.name) ?? [app];
-  const ofFile = describeFileForProgram(
+  const ofFile = describeFileForApiCaller(
     proposal,
     apps,
     [...warningsOfDraft(proposed), ...proposed.fromProcfile],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { judgeRedirect } from '../../../../src/agent/apps/redirects';
 import type { Routing } from '../../../../src/agent/router/routes';
-import { describeFirstPage } from '../../../../src/core/deploy/release/deployNotes';
+import { describeHomePage } from '../../../../src/core/deploy/release/deployNotes';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/apps/appSettings';
 
 const routes = ['shop', 'blog'].map((app) => ({
@@ -13,7 +13,7 @@ const routes = ['shop', 'blog'].map((app) => ({
   settings: DEFAULT_SETTINGS,
 }));
 const noteFor = (location: string, more: Partial<Routing> = {}): string =>
-  describeFirstPage(
+  describeHomePage(
     judgeRedirect({ domain: 'test', routes, ...more }, new URL('http://shop.test'), new URL(location)),
   ) ?? '';
 
@@ -22,7 +22,7 @@ const withCertificate = (host: string): Partial<Routing> => ({
 });
 
 describe('The end of a deploy', () => {
-  it('names a first page that is 404', () => assert.match(describeFirstPage({ status: 404 }) ?? '', /is 404/));
+  it('names a first page that is 404', () => assert.match(describeHomePage({ status: 404 }) ?? '', /is 404/));
 
   it('names an address that the cluster does not serve, without its path', () => {
     assert.match(noteFor('https://old.example/in?token=1'), /leads to https:\/\/old\.example, which/);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
 import type { DeployCaller, DeployDisplay, DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import type { DeployRequest, FolderRequest } from '../../core/deploy/flow/shared/deployment';
-import { programQuestions } from '../../core/deploy/flow/programQuestions';
+import { apiCallerQuestions } from '../../core/deploy/flow/apiCallerQuestions';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { refuse, suggestAppName } from '../../core/model/apps/appRules';
 import { approverOfApi } from '../../core/model/gate';
@@ -19,11 +19,11 @@ import type { Command, Services } from '../calls/services';
 import { stuckFolders } from '../calls/stuck';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
-import { readDeployArguments, readSqlOrder } from './deployArguments';
+import { readDeployArguments, readSqlChoice } from './deployArguments';
 import { findCluster } from './deployCluster';
 import { showRollout } from './showRollout';
 
-type ProgramCall = Extract<Call, { by: 'program' }>;
+type ApiCall = Extract<Call, { by: 'apiCaller' }>;
 type PlanRequest = FolderRequest & { readonly app: string };
 type AskForSecrets = (required: readonly OpenSecret[]) => Promise<GivenValues>;
 
@@ -38,7 +38,7 @@ export function callerOf(services: Services, { databases }: Operator, warnings: 
   };
   return {
     display,
-    questions: programQuestions(databases, display, warnings),
+    questions: apiCallerQuestions(databases, display, warnings),
     workspace: services.context.workspaceState,
   };
 }
@@ -78,11 +78,11 @@ const withoutEnvFiles = (questions: DeployQuestions): DeployQuestions => ({
 });
 
 /** `ask` is for a caller whose user can enter the values that deis.jsonc asks for. */
-export async function deployForProgram(services: Services, call: ProgramCall, ask?: AskForSecrets): Promise<unknown> {
+export async function deployForApiCaller(services: Services, call: ApiCall, ask?: AskForSecrets): Promise<unknown> {
   const given = readDeployArguments(services, call.args);
   const consent = call.args.consent();
   const dropsEnvFile = call.args.boolean('dropEnvFile', false);
-  const sqlOrder = readSqlOrder(call.args);
+  const sqlChoice = readSqlChoice(call.args);
   const cluster = await findCluster(services, call);
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
@@ -103,7 +103,7 @@ export async function deployForProgram(services: Services, call: ProgramCall, as
     ...caller,
     questions: {
       ...(ask ? withSecrets(questions, ask) : questions),
-      sqlOrder,
+      sqlChoice,
       approverFor: () => approverOfApi(consent, (warning) => warnings.push(warning.text)),
     },
   });
@@ -112,7 +112,7 @@ export async function deployForProgram(services: Services, call: ProgramCall, as
 }
 
 /** The folder, and the cluster and the app that the call names or implies. */
-export async function readPlanRequest(services: Services, call: ProgramCall): Promise<PlanRequest> {
+export async function readPlanRequest(services: Services, call: ApiCall): Promise<PlanRequest> {
   const args = call.args.allow('folder', 'cluster', 'app', 'subfolders');
   const folder = args.absolutePath('folder');
   const core = await services.operator.get();
@@ -127,7 +127,7 @@ export async function readPlanRequest(services: Services, call: ProgramCall): Pr
 }
 
 /** Changes nothing. */
-export async function planForProgram(services: Services, request: PlanRequest) {
+export async function planForApiCaller(services: Services, request: PlanRequest) {
   const core = await services.operator.get();
   const caller = callerOf(services, core);
   return (
@@ -140,5 +140,5 @@ export async function planForProgram(services: Services, request: PlanRequest) {
 export const showPlan: Command = async (services, call) => {
   if (call.by === 'user')
     throw invalidInput('This command is for scripts. Run Deploy This Folder, which shows the plan first.');
-  return await planForProgram(services, await readPlanRequest(services, call));
+  return await planForApiCaller(services, await readPlanRequest(services, call));
 };

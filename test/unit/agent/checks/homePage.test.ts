@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, it } from 'node:test';
-import { checkFirstPage, type Site } from '../../../../src/agent/checks/firstPage';
+import { inspectHomePage, type Site } from '../../../../src/agent/checks/homePage';
 import { readLinks } from '../../../../src/agent/checks/pageLinks';
 
 type Reply = readonly [status: number, body: string, headers?: Record<string, string>];
@@ -21,7 +21,7 @@ async function check(
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
     const process = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-    const result = await checkFirstPage({ process, origins: names.map((name) => new URL(`http://${name}`)), ...more });
+    const result = await inspectHomePage({ process, origins: names.map((name) => new URL(`http://${name}`)), ...more });
     return { ...result, asked, found: result.findings.map(({ kind, subject }) => `${kind} ${subject}`) };
   } finally {
     server.closeAllConnections();

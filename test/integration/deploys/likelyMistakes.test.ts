@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
-import { describeMisnamed, describeSlips } from '../../../src/core/deploy/file/slips';
+import { describeMisnamed, describeLikelyMistakes } from '../../../src/core/deploy/file/likelyMistakes';
 import { answering, textOf } from './computer';
 import { APPLY, deployed, Dockerfile, fileOf, open, withEnv } from './declaredSite';
 
@@ -33,8 +33,8 @@ describe('A file that is almost called deis.jsonc', () => {
   it('gets a warning in the deploy of a program, and in a push', async (t) => {
     const { computer } = await open(t, { Dockerfile, 'deis.json': PRIVATE });
     const ways = [
-      await computer.deployAsProgram('shop'),
-      await computer.deployAsProgram('shop', '', {}),
+      await computer.deployAsApiCaller('shop'),
+      await computer.deployAsApiCaller('shop', '', {}),
       await computer.push('shop'),
     ];
     for (const shown of ways) {
@@ -46,20 +46,20 @@ describe('A file that is almost called deis.jsonc', () => {
   it('is named beside the real one', async (t) => {
     const { computer } = await deployed(t);
     computer.write({ 'deis.staging.jsonc': PRIVATE });
-    for (const shown of [await computer.deploy(), await computer.deployAsProgram('shop'), await computer.push('shop')])
+    for (const shown of [await computer.deploy(), await computer.deployAsApiCaller('shop'), await computer.push('shop')])
       assert.match(textOf(shown), /"deis\.staging\.jsonc" is not read.*Set App Configuration/);
   });
 });
 
 describe('A text that is almost a reference', () => {
-  const slipsOf = (site: object): string => describeSlips(parseAppFile(JSON.stringify({ apps: { site } }))).join();
+  const mistakesOf = (site: object): string => describeLikelyMistakes(parseAppFile(JSON.stringify({ apps: { site } }))).join();
 
   it('is told from other texts', () => {
     for (const A of ['${site.url}', '{{ site.url }}', '${{site.url}/a', '$(site.url)', '$site.url', '${SITE.URL}'])
-      assert.match(slipsOf({ env: { A } }), /line 1, A .* write \$\{\{site\.url\}\}/, A);
-    assert.match(slipsOf({ env: { A: '${{site.url}} ${database.cache.url}' } }), /\$\{\{database\.cache\.url\}\}/);
+      assert.match(mistakesOf({ env: { A } }), /line 1, A .* write \$\{\{site\.url\}\}/, A);
+    assert.match(mistakesOf({ env: { A: '${{site.url}} ${database.cache.url}' } }), /\$\{\{database\.cache\.url\}\}/);
     for (const A of ['${{site.url}}', '$${{site.url}}', '{{user.name}}', '${site.title}', 'site.url', 'a\r\n\tb'])
-      assert.equal(slipsOf({ env: { A } }), '', A);
+      assert.equal(mistakesOf({ env: { A } }), '', A);
   });
 
   it('is named in any command, and so is a backslash of Windows', () => {
@@ -68,12 +68,12 @@ describe('A text that is almost a reference', () => {
       { processes: { worker: { command } } },
       { init: { command: ['a', command] } },
     ];
-    for (const site of places('node run.js ${{site.url}}')) assert.match(slipsOf(site), /work only in "env"/);
-    for (const site of places('node scripts\build.js')) assert.match(slipsOf(site), /forward slashes/);
+    for (const site of places('node run.js ${{site.url}}')) assert.match(mistakesOf(site), /work only in "env"/);
+    for (const site of places('node scripts\build.js')) assert.match(mistakesOf(site), /forward slashes/);
     for (const release of ['node scripts\run.js', 'node scripts\test.js', 'node scripts\new.js'])
-      assert.match(slipsOf({ release }), /forward slashes/, release);
-    assert.match(slipsOf({ release: 'npm\u00A0run migrate' }), /no-break space/);
-    assert.equal(slipsOf({ release: 'set -e\n\tnpm run migrate\necho ${PORT}' }), '');
+      assert.match(mistakesOf({ release }), /forward slashes/, release);
+    assert.match(mistakesOf({ release: 'npm\u00A0run migrate' }), /no-break space/);
+    assert.equal(mistakesOf({ release: 'set -e\n\tnpm run migrate\necho ${PORT}' }), '');
   });
 
   it('is asked about in the window, and gets a warning elsewhere', async (t) => {
@@ -81,7 +81,7 @@ describe('A text that is almost a reference', () => {
     computer.write(fileOf(withEnv({ BACK: '${pages.url}/back' })));
     assert.match(textOf(await computer.deploy('', APPLY()), 'dialog'), /write \$\{\{pages\.url\}\}/);
     assert.equal(cluster.running('shop-api')?.env['BACK'], undefined);
-    for (const shown of [await computer.push('shop-api'), await computer.deployAsProgram('shop')])
+    for (const shown of [await computer.push('shop-api'), await computer.deployAsApiCaller('shop')])
       assert.match(textOf(shown, 'output'), /write \$\{\{pages\.url\}\}/);
     assert.equal(cluster.running('shop-api')?.env['BACK'], '${pages.url}/back');
   });

@@ -10,7 +10,7 @@ import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import { httpsOfferOf, ordersCertificates } from '../router/httpsOffer';
 import { planRoutes } from '../router/routes';
 import { DAY, MINUTE } from '../system/timing';
-import { checkFirstPage } from './firstPage';
+import { inspectHomePage } from './homePage';
 import type { SiteHttps } from './httpsSigns';
 import { processesOn } from './processes';
 import { checksOf, storeFindings } from './warnings';
@@ -54,12 +54,12 @@ export function httpsOfferFor(agent: Agent, app: AppRecord): SiteHttps | undefin
   return ordersCertificates(served) ? 'uncertified' : 'off';
 }
 
-export async function lookAtPage(agent: Agent, app: AppRecord): Promise<void> {
+export async function checkHomePage(agent: Agent, app: AppRecord): Promise<void> {
   const [process] = agent.peers.living.flatMap((host) =>
     processesOn(agent, host, app).flatMap(({ port, health }) => (port === undefined || health ? [] : { host, port })),
   );
   if (process === undefined) return;
-  const { findings, isComplete } = await checkFirstPage({
+  const { findings, isComplete } = await inspectHomePage({
     process,
     origins: originsOf(agent, app),
     https: httpsOfferFor(agent, app),
@@ -87,7 +87,7 @@ async function hasVisitors(agent: Agent, { name, releases }: AppRecord): Promise
   return sumOfSteps(apps[0]?.requests ?? []) >= REQUESTS_WITHOUT_DATABASE;
 }
 
-export async function lookAtDatabase(agent: Agent, app: AppRecord): Promise<void> {
+export async function checkDatabaseUse(agent: Agent, app: AppRecord): Promise<void> {
   const kind = 'unusedDatabase';
   const subject = findUnusedVariable(agent, app);
   const isKnown = checksOf(app).findings.some((each) => each.kind === kind);

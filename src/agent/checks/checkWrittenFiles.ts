@@ -104,7 +104,7 @@ export const storeReplies = (app: AppRecord, replies: readonly NodeReply[]): Pro
   );
 
 /** Resolves with a warning for each node that has not answered. These are not stored, because they say nothing about the app. */
-export async function lookAtFiles(agent: Agent, app: AppRecord, waitMs = 30 * SECOND): Promise<Finding[]> {
+export async function checkWrittenFiles(agent: Agent, app: AppRecord, waitMs = 30 * SECOND): Promise<Finding[]> {
   const replies = await askNodes(agent, app, waitMs);
   await storeReplies(app, replies);
   return replies.filter(({ data }) => data === undefined).map(describeSilence);

@@ -39,7 +39,7 @@ describe('The public values of the next build', () => {
   it('get a warning if they point to localhost', () => {
     assert.match(
       buildTwice({}, { '.env': { VITE_A: 'http://localhost:4000' } }).warnings.join(),
-      /get localhost in VITE_A/,
+      /gets localhost in VITE_A/,
     );
   });
 });

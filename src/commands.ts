@@ -150,7 +150,7 @@ export const commands: Readonly<Record<string, Command>> = {
 export { offerToRepeat } from './ui/deploy/deploy';
 export { reopenPorts } from './ui/apps/open';
 
-/** Shows errors to the user, with a remedy. A program gets the rejected promise. */
+/** Shows errors to the user, with a remedy. An API caller gets the rejected promise. */
 export async function runCommand(services: Services, id: string, ...args: unknown[]): Promise<unknown> {
   let call: Call | undefined;
   try {

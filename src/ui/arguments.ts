@@ -48,7 +48,7 @@ export function parse<T>(schema: Schema<T>, value: unknown, describe = (message:
 }
 
 /**
- * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
+ * The argument object of a command that an API caller calls. Invalid arguments throw immediately; the user is never asked.
  */
 export class Arguments {
   constructor(private readonly values: Readonly<Record<string, unknown>>) {}

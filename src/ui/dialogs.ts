@@ -35,7 +35,7 @@ export const showInputBox = ({ prompt, validateInput, ...options }: InputOptions
 export const confirm = async (question: string, detail: string, button: string): Promise<boolean> =>
   (await showWarning(question, { modal: true, detail }, button)) === button;
 
-/** Reports the result of a command to a user. A program gets no message. */
+/** Reports the result of a command to a user. An API caller gets no message. */
 export function tell(call: { readonly by: 'user' | 'apiCaller' }, message: string): void {
   if (call.by === 'user') void showInfo(message);
 }

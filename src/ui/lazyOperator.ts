@@ -100,7 +100,7 @@ export class LazyOperator implements vscode.Disposable {
     return this.#operator?.faults.active() ?? [];
   }
 
-  /** Programs may pass a cluster's `name`, which was its id in earlier versions. */
+  /** API callers may pass a cluster's `name`, which was its id in earlier versions. */
   find(idOrName: string): ClusterSnapshot | undefined {
     const clusters = this.snapshots();
     return clusters.find(({ id }) => id === idOrName) ?? clusters.find(({ name }) => name === idOrName);

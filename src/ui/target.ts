@@ -57,7 +57,7 @@ export const nodeTarget = ({ id }: { readonly id: string }, { name, instanceId }
   new Target(id, name, undefined, undefined, instanceId);
 
 /**
- * How a command was called: by the user, possibly on a tree row, or by a program with an argument object. A choice in a quick
+ * How a command was called: by the user, possibly on a tree row, or by an API caller with an argument object. A choice in a quick
  * pick is stored as the target, so that remedies offered later apply to it.
  */
 export type Call =
@@ -70,7 +70,7 @@ export type Call =
     }
   | { readonly by: 'apiCaller'; readonly args: Arguments };
 
-/** Tree rows have a target, the Explorer and editors a resource. Any other argument must be an argument object from a program. */
+/** Tree rows have a target, the Explorer and editors a resource. Any other argument must be an argument object from an API caller. */
 export function readCall(argument: unknown): Call {
   if (argument === undefined || argument === null) {
     return { by: 'user' };
@@ -121,7 +121,7 @@ export interface TargetOptions {
   readonly needsState?: boolean;
   /** The command calls the Deis controller: it is refused if the platform is stopped or not installed. Absent: false. */
   readonly needsController?: boolean;
-  /** The ability that the command needs. A program that names another cluster is refused by the operator. */
+  /** The ability that the command needs. An API caller that names another cluster is refused by the operator. */
   readonly needs?: Ability;
   /** The message when there is nothing to choose from. */
   readonly none?: string;
@@ -154,7 +154,7 @@ async function ensureStarted(operator: LazyOperator, { id, name }: ClusterSnapsh
     return state === 'stopped' ? 'stopped' : state === 'notInstalled' ? 'not installed' : undefined;
   };
   if (readStop() === undefined) return;
-  // It may have been started in a terminal since the last look.
+  // It may have been started in a terminal since the last check.
   await (await operator.get()).refresh(id);
   const stop = readStop();
   if (stop === undefined) return;

@@ -1,4 +1,4 @@
-/** Judges where an app's first page sends its visitors. */
+/** Judges where an app's home page sends its visitors. */
 import { covers } from '../../core/model/apps/wildcards';
 import { LOCAL_DOMAIN, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';

@@ -1,4 +1,4 @@
-/** Asks a router for an app's first page, as a visitor would who has its password or the owner's link. */
+/** Asks a router for an app's home page, as a visitor would who has its password or the owner's link. */
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';

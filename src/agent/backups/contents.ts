@@ -74,7 +74,7 @@ const SavedApp = v.object({
       storage: v.union([v.picklist(['local', 'backups']), FolderBucket]),
     }),
   ),
-  /** The names of the values into which the user has copied the password of a database or a Redis. */
+  /** The names of the variables into which the user has copied the password of a database or a Redis. */
   copiedLogins: v.array(v.string()),
 });
 export type SavedApp = v.InferOutput<typeof SavedApp>;

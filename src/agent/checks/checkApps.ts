@@ -10,7 +10,7 @@ import { findUnusedVariable, httpsOfferFor, checkDatabaseUse, checkHomePage, PAG
 import { checkWrittenFiles } from './checkWrittenFiles';
 import { checksOf, dismissWarning, storeFindings, warningsOf } from './warnings';
 
-/** How long a deploy waits. The look after it goes on, and what it finds later appears under the app's row. */
+/** How long a deploy waits. The check after it goes on, and what it finds later appears under the app's row. */
 const WAIT_MS = { beforeDeploy: 7 * SECOND, afterDeploy: 1.6 * SECOND } as const;
 /** The pause grows with the age of the release, because data comes with the first visitor. */
 const PAUSE_MS = { first: 15 * SECOND, last: 5 * MINUTE } as const;
@@ -19,7 +19,9 @@ type Check = (agent: Agent, app: AppRecord) => Promise<unknown>;
 
 const runChecks = (agent: Agent, app: AppRecord, checks: readonly Check[]): Promise<unknown> =>
   Promise.all(
-    checks.map((check) => check(agent, app).catch((error: unknown) => log(`checks of ${app.name}: ${messageOf(error)}`))),
+    checks.map((check) =>
+      check(agent, app).catch((error: unknown) => log(`checks of ${app.name}: ${messageOf(error)}`)),
+    ),
   );
 
 /** The warnings that are known after a short wait, including the dismissed ones. */
@@ -66,7 +68,11 @@ export class AppChecks {
       const pauseMs = Math.min(PAUSE_MS.last, Math.max(PAUSE_MS.first, Date.now() - release.createdAt));
       this.#dueAt.set(release.id, isDue ? now() + pauseMs : dueAt);
       if (isDue)
-        await runChecks(agent, app, [checkWrittenFiles, checkDatabaseUse, ...(isPageDue(app, pauseMs) ? [checkHomePage] : [])]);
+        await runChecks(agent, app, [
+          checkWrittenFiles,
+          checkDatabaseUse,
+          ...(isPageDue(app, pauseMs) ? [checkHomePage] : []),
+        ]);
       else if (hasConnected(agent, app)) await runChecks(agent, app, [checkDatabaseUse]);
       else if (hasGotCertificate(agent, app)) await runChecks(agent, app, [endCertificateWarning]);
     }
@@ -79,7 +85,7 @@ const hasConnected = (agent: Agent, app: AppRecord): boolean =>
 const hasGotCertificate = (agent: Agent, app: AppRecord): boolean =>
   checksOf(app).findings.some(({ kind }) => kind === 'needsCertificate') && httpsOfferFor(agent, app) === 'on';
 
-/** A new app's certificate usually comes within seconds, so the warning does not wait for the next look. */
+/** A new app's certificate usually comes within seconds, so the warning does not wait for the next check. */
 const endCertificateWarning: Check = (_, app) => storeFindings(app, ['needsCertificate'], []);
 
 export const CHECK_HANDLERS = {

@@ -1,4 +1,4 @@
-/** One look at a running app's first page and database, from any node. Each part stores what it finds in the app's record. */
+/** One check of a running app's home page and database, from any node. Each part stores what it finds in the app's record. */
 import { publicPathsTo } from '../../core/model/apps/appPaths';
 import { databaseIdOf, variableOf } from '../../core/model/data/databaseNames';
 import { internalHost, localHost } from '../../core/model/cluster/names';

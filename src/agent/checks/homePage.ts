@@ -1,5 +1,5 @@
 /**
- * Looks at an app's first page. It asks one process directly, with the headers of a router: a router would also pass a request for a
+ * Looks at an app's home page. It asks one process directly, with the headers of a router: a router would also pass a request for a
  * missing file to the previous release.
  */
 import { joinNames } from '../../core/model/format';
@@ -148,7 +148,7 @@ async function findOtherProtocol(site: Site): Promise<Finding[]> {
   return [{ kind: 'notHttp', subject: 'HTTP/1.1', text }];
 }
 
-/** `isComplete` is false if the app has not shown its first page. */
+/** `isComplete` is false if the app has not shown its home page. */
 export async function inspectHomePage(site: Site): Promise<{ findings: Finding[]; isComplete: boolean }> {
   const seen: Answer[] = [];
   let page: Answer | undefined;

@@ -35,7 +35,7 @@ const LACKS = {
   },
 } as const;
 
-/** `page` is the answer at the end of the first page's redirects, and `all` has the probes too. */
+/** `page` is the answer at the end of the home page's redirects, and `all` has the probes too. */
 export function findHttpsNeed(offer: SiteHttps, page: Answer, all: readonly Answer[]): Finding[] {
   if (offer === 'on') return [];
   const overHttp = loginCookies(all.filter((answer) => !isSecure(answer)));

@@ -8,7 +8,7 @@ import { walk, withFile, type Area, type Budget, type OpenFile } from './contain
 import * as rules from './dataRules';
 import { ImageFiles } from './imageFiles';
 
-/** For one look at one process. */
+/** For one scan of one process. */
 const LOOKED_AT = { entries: 10_000, ofFolder: 1_000 } as const;
 const KEPT_IMAGES = 20;
 

@@ -13,7 +13,7 @@ export const DatabaseRecord = v.looseObject({
 });
 export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
-/** The id of a further database is too long for the released prefix. */
+/** The id of an additional database is too long for the released prefix. */
 export const databaseRecordName = (id: string): string => `deis.${id.includes('.') ? 'db' : 'app-database'}.${id}`;
 
 export const updateDatabase = (id: string, edit: (record: DatabaseRecord) => DatabaseRecord): Promise<unknown> =>

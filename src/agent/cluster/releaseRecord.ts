@@ -1,4 +1,4 @@
-/** The values and the build of each release. They are stored apart from the app's record, which every node reads often. */
+/** The variables and the build of each release. They are stored apart from the app's record, which every node reads often. */
 import * as v from 'valibot';
 import { readDocker, removeFromDocker } from '../docker/api';
 import { Config, create, readConfig } from './recordStore';
@@ -28,7 +28,7 @@ const Build = v.object({
   schemaHash: v.optional(v.string()),
   /** A library of the app whose timers no pause stops. Releases before version 11 lack it. */
   scheduler: v.optional(v.string()),
-  /** The public values of its .env files by path, and a hash of each public value that it has got. Releases before version 7 lack both. */
+  /** The public variables of its .env files by path, and a hash of each public variable that it has got. Releases before version 7 lack both. */
   publicFiles: v.optional(v.record(v.string(), v.record(v.string(), v.string()))),
   publicHashes: v.optional(v.record(v.string(), v.string())),
   /** Who has sent each of those files. Releases before version 8 lack it. */
@@ -70,7 +70,7 @@ export type Build = v.InferOutput<typeof Build>;
 
 export const ReleaseData = v.object({
   config: v.record(v.string(), v.string()),
-  /** The names of the values in which references to databases count. All others are plain text, whatever they look like. */
+  /** The names of the variables in which references to databases count. All others are plain text, whatever they look like. */
   templates: v.optional(v.array(v.string())),
   build: v.optional(Build),
 });

@@ -96,7 +96,7 @@ async function findLacking(agent: Agent, { old, data, deploy }: Proposal, signal
   ];
 }
 
-/** Two rules share one look at the database. */
+/** Two rules share one search of the database. */
 const searches = new WeakMap<Proposal, Promise<SqlFinding[]>>();
 
 const ruleFor =

@@ -33,7 +33,7 @@ function noteHomePage(state: State, { name, settings }: AppRecord, visit: Visit)
   return [other, note ?? []].flat();
 }
 
-/** The lines to print after a release. There are none if it shows its first page. */
+/** The lines to print after a release. There are none if it shows its home page. */
 export async function adviseOnRelease(
   agent: Agent,
   state: State,

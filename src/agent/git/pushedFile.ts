@@ -1,4 +1,4 @@
-/** Applies the deis.jsonc of a pushed commit. The hook only passes its text on, because it must not see the app's values. */
+/** Applies the deis.jsonc of a pushed commit. The hook only passes its text on, because it must not see the app's variables. */
 import type { NamedApp } from '../../core/deploy/file/appFile';
 import { isInFrontOf } from '../../core/deploy/file/accessRestrictions';
 import type { LiveApp } from '../../core/deploy/file/fields';

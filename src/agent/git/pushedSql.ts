@@ -35,7 +35,7 @@ export function refuseUnfinishedPlan(app: string, plan: KeptPlan | undefined): v
   );
 }
 
-/** @throws AgentError invalidInput if the push has a wrong order */
+/** @throws AgentError invalidInput if the push has a wrong option */
 export async function answerForPush(
   tables: Tables | undefined,
   askForOpen: (files: SqlFileHash[]) => Promise<OpenSqlFiles | undefined>,

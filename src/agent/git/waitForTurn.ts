@@ -11,7 +11,7 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { MINUTE, SECOND, sleep } from '../system/timing';
 
-/** A deploy from the window has no lock between its builds and its release. After this time, it counts as abandoned. */
+/** A deploy from the editor has no lock between its builds and its release. After this time, it counts as abandoned. */
 const PAUSE_MS = 2 * MINUTE;
 
 /** Each takes 60 MB. All pushes share half of the node's memory, and beyond that the kernel may end the one that is being deployed. */

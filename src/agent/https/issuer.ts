@@ -86,7 +86,10 @@ export class Issuer {
     for (const domain of due.sort((a, b) => checkedAt(a) - checkedAt(b))) {
       const last = this.#checks.get(domain);
       if (this.#busy.size >= AT_ONCE || this.#busy.has(domain) || (last && now() < last.at + last.pauseMs)) continue;
-      this.#checks.set(domain, { at: now(), pauseMs: last ? Math.min(2 * last.pauseMs, CHECK_PAUSE_MS.last) : CHECK_PAUSE_MS.first });
+      this.#checks.set(domain, {
+        at: now(),
+        pauseMs: last ? Math.min(2 * last.pauseMs, CHECK_PAUSE_MS.last) : CHECK_PAUSE_MS.first,
+      });
       this.#busy.add(domain);
       void this.#certify(recordOf(state, domain), account)
         .catch((error: unknown) => log(`https: ${domain}: ${messageOf(error)}`))

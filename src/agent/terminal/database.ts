@@ -11,7 +11,7 @@ import { SECOND } from '../system/timing';
 import { reportIfUnexpected } from '../system/unexpected';
 import type { Operation } from './operation';
 
-/** Returns sentences that name the further databases, if there are any. @throws AgentError notFound, unless the app has that database now */
+/** Returns sentences that name the additional databases, if there are any. @throws AgentError notFound, unless the app has that database now */
 export function requireDatabase({ app, state }: Operation, command: string, name: string): string | undefined {
   const urls = urlsOf(app);
   const further = [...urls.keys()].filter((each) => each !== '');

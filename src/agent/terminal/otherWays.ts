@@ -51,7 +51,7 @@ const OTHER_WAYS: readonly (readonly [names: RegExp, advice?: string])[] = [
   [/^ps:restore$/],
 ];
 
-/** One slip of a finger, or the end of only one name, as "scale" is of "ps:scale". Anything further off may be another host's command. */
+/** One typo, or the end of only one name, as "scale" is of "ps:scale". Anything further off may be another host's command. */
 function findMeant(word: string, names: readonly string[]): string | undefined {
   const isTypo = (name: string): boolean => Math.abs(name.length - word.length) <= 1 && distance(word, name) <= 1;
   const meant = names.filter((name) => isTypo(name) || name.endsWith(`:${word}`));

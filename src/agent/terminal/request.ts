@@ -14,7 +14,7 @@ const ofApp = { ...key, app: v.optional(AppName) };
 const flag = v.optional(v.boolean(), false);
 const ofChange = { ...ofApp, consent: v.optional(Consent) };
 const ofRelease = { ...ofChange, skipReleaseCommand: flag };
-/** That of a further database. */
+/** That of an additional database. */
 const name = v.optional(validatedText(furtherNameProblem));
 
 export const TerminalRequest = v.variant('command', [

@@ -24,7 +24,7 @@ import { restoreAppDatabase } from './restore';
 import { runInApp } from './run';
 import { listApps, listReleases, showInfo } from './views';
 
-/** As in the window, logs and data can be read while a node has an old agent. */
+/** As in the editor, logs and data can be read while a node has an old agent. */
 const READING: readonly TerminalRequest['command'][] = ['info', 'releases', 'logs', 'pg:dump', 'config:export'];
 /** These may stay open for long, and so may `logs --follow`. */
 const LONG: readonly TerminalRequest['command'][] = ['run', 'console', 'pg:psql', 'pg:dump', 'pg:restore'];

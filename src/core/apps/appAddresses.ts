@@ -40,7 +40,7 @@ export function localAddressOf(run: Run, app: string): string | undefined {
   return port === undefined ? undefined : `http://${localHost(app)}:${port}`;
 }
 
-/** The address for the app's links and for the values that point to it. Undefined unless the cluster runs on this computer. */
+/** The address for the app's links and for the variables that point to it. Undefined unless the cluster runs on this computer. */
 export function localBrowserAddressOf(run: Run, app: string, details?: AppDetails): string | undefined {
   const port = localPortOf(run);
   const scheme = details?.settings?.prefersHttps === true ? 'https' : 'http';

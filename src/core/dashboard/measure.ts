@@ -61,7 +61,7 @@ export function routersOf(cluster: ClusterSnapshot, before: readonly string[]): 
 
 /**
  * Asks each node for its router's health check, because without quorum the routers' places are not known. Through the routers, it
- * asks each app for its first page. Undefined if this computer seems to be offline: then nothing was measured.
+ * asks each app for its home page. Undefined if this computer seems to be offline: then nothing was measured.
  * Without a router, as after Stop Platform, no app is expected to answer.
  */
 export async function measure(

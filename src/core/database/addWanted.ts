@@ -3,7 +3,7 @@ import { furtherNameOf } from '../model/data/databaseNames';
 import type { OperationContext } from '../model/cluster/requests';
 import type { DatabaseOperations, DatabasePlan } from './databaseOperations';
 
-/** Adds these databases of `plan`. The user has agreed to the data that they inherit, and to the values that they replace. */
+/** Adds these databases of `plan`. The user has agreed to the data that they inherit, and to the variables that they replace. */
 export async function addWanted(
   databases: DatabaseOperations,
   clusterId: string,

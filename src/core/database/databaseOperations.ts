@@ -43,7 +43,7 @@ export interface DatabasePlan extends AppBeforeDatabase {
 }
 
 interface AddDatabaseOptions extends Partial<AddDatabaseChoices> {
-  /** Adds these further databases instead of the app's own. */
+  /** Adds these additional databases instead of the app's own. */
   readonly names?: readonly string[] | undefined;
 }
 

@@ -3,9 +3,9 @@ export const DEFAULT_LINES = 200;
 
 export const SESSION_LIMITS = {
   minutes: 60,
-  /** For the values on standard input. */
+  /** For the variables on standard input. */
   inputBytes: 500_000,
-  /** For all those values, and for a pause within a dump. */
+  /** For all those variables, and for a pause within a dump. */
   inputSeconds: 60,
   /** After this time without reading, a reader no longer keeps a command alive that may be blocking others. */
   stalledSeconds: 10,

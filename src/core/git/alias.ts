@@ -3,7 +3,7 @@
 /** With these, ssh gives up within a minute if its node dies. */
 export const TIME_LIMITS = '-o ConnectTimeout=40 -o ServerAliveInterval=10';
 
-/** Programs get this line. `-T` asks for no terminal. Without `--`, ssh would take `deis --help` for a flag of its own. */
+/** API callers get this line. `-T` asks for no terminal. Without `--`, ssh would take `deis --help` for a flag of its own. */
 export const writeAlias = (login: string, port: number): string =>
   `alias deis='ssh -T ${TIME_LIMITS} -p ${port} ${login} --'`;
 

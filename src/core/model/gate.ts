@@ -133,7 +133,7 @@ const SPELLINGS: Readonly<Record<Entrance, (option: string, value?: string) => s
 /** Its value is the tokens of refusals, joined by commas. */
 export const DISMISS_OPTION = 'dismiss';
 
-/** The order `sql` of a push or an API caller answers these. */
+/** The option `sql` of a push or an API caller answers these. */
 export const isAboutSql = ({ code }: Pick<Refusal, 'code'>): boolean => WORDINGS[code].options === SKIP_SQL;
 
 /** The options of an entrance that lift a rule, and have no value. */

@@ -122,7 +122,7 @@ const finishStep = ({ recovery: { advice } }: Platform): Step => ({
   title: 'Update the records',
   observe: (run) => Promise.resolve(run.journal.data.recovery === undefined),
   async apply(run) {
-    // The advice is also logged, because it is not shown when a program or Resume Setup runs the recovery.
+    // The advice is also logged, because it is not shown when an API caller or Resume Setup runs the recovery.
     if (advice !== undefined) run.log.warn(`${run.clusterId}: ${advice}`);
     await forgetRecovery(run);
   },

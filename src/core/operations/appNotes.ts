@@ -14,7 +14,7 @@ export interface DataLoss {
 
 /** A feature that keeps data of apps. */
 export interface DataKeeper {
-  /** What Destroy Cluster would delete. Shared folders leave it out, because a program agrees to their loss with another argument. */
+  /** What Destroy Cluster would delete. Shared folders leave it out, because an API caller agrees to their loss with another argument. */
   findLoss?(clusterId: string, signal: AbortSignal): Promise<DataLoss | undefined>;
   /** Called after the cluster is destroyed. There is no `spec` if its journal was missing or damaged. */
   forget(clusterId: string, context: OperationContext, spec?: ClusterSpec): Promise<void>;

@@ -37,7 +37,7 @@ export interface Databases {
   describeSetup(nodes: number, isOnThisComputer: boolean): readonly string[];
   /** Undefined if no node answers within some seconds. */
   read(run: Run): Promise<DatabaseReading | undefined>;
-  /** Adds the further databases with these `names`, or else the app's own. */
+  /** Adds the additional databases with these `names`, or else the app's own. */
   add(run: Run, app: string, choices: AddDatabaseChoices, names?: readonly string[]): Promise<void>;
   destroy(run: Run, app: string): Promise<void>;
   /** Runs psql as the app's role, in a terminal or with a script. */

@@ -1,7 +1,7 @@
 import type { Log, SecretStore } from './host';
 
 /**
- * The interface between the window and `dist/engine.js` (ssh2, API client, schemas, core), which is loaded when first
+ * The interface between the UI and `dist/engine.js` (ssh2, API client, schemas, core), which is loaded when first
  * needed. It has types only, so that importing it does not slow down the activation.
  */
 export interface EngineSettings {

@@ -127,7 +127,7 @@ export interface UnknownHostKey {
   readonly hasAuthority: boolean;
 }
 
-/** What a first login may need. A program gives fingerprints and a passphrase in advance, and is not asked. */
+/** What a first login may need. An API caller gives fingerprints and a passphrase in advance, and is not asked. */
 export interface LoginAnswers {
   /** Host keys that are trusted without a question, of servers and jump hosts. */
   readonly fingerprints?: readonly string[];

@@ -29,7 +29,7 @@ export function withFaults(cluster: ClusterSnapshot, watch: FaultWatch): Cluster
   return faults.length === 0 ? cluster : { ...cluster, faults };
 }
 
-/** A fault as a program wrote it. @throws ClusterError invalidInput, with what is wrong in it */
+/** A fault as an API caller wrote it. @throws ClusterError invalidInput, with what is wrong in it */
 function parseFault(value: unknown): Fault {
   const result = v.safeParse(FaultSchema, value);
   if (result.success) return result.output;

@@ -1,7 +1,7 @@
-/** From which configuration values a program takes the address of its database. */
+/** From which environment variables a program takes the address of its database. */
 import { READ } from '../../core/deploy/project/facts/indirectReads';
 
-/** The name of a value. Undefined: the address comes from something else, or the code does not show it. */
+/** The name of a variable. Undefined: the address comes from something else, or the code does not show it. */
 type Origin = string | undefined;
 
 /** The origin of an address that the program gets on its command line. */
@@ -25,7 +25,7 @@ const TOKEN = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\n\s*(?=[?:|.+])|
 const WRITTEN_URL = /["'`](?:jdbc:)?postgres(?:ql)?(?:\+\w+)?:\/\/([^\s"'`]{1,500})/g;
 const WRITTEN_HOST = /\bhost["']? ?[:=] ?["'`]([\w.-]{1,253})["'`]/gi;
 const NAMES_DATABASE = /\b(?:database|dbname|ENGINE)["']? ?[:=]/;
-/** It ends where the default of a value begins. */
+/** It ends where the default of a variable begins. */
 const BEFORE_DEFAULT = /([A-Z][A-Z\d_]{2,80})["'\])!]{0,3}\s{0,40}(?:\|\||\?\?|or|,)\s{0,40}(?:default ?= ?)?f?$/;
 /** The uses of the environment that can't change a value behind the name of another. */
 const HARMLESS_USE =
@@ -122,7 +122,7 @@ export function findWrittenAddresses(code: string, services: ReadonlySet<string>
     .filter(({ host }) => !/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|)$/.test(host) && !services.has(host))
     .map(({ index }) => {
       const before = code.slice(Math.max(0, index - 200), index);
-      // dj-database-url reads this value.
+      // dj-database-url reads this variable.
       return /\.config\(\s{0,40}default ?= ?$/.test(before) ? 'DATABASE_URL' : BEFORE_DEFAULT.exec(before)?.[1];
     });
 }
@@ -133,7 +133,7 @@ export function findConnections(code: string): Origin[] {
   if (clients.length > LIMITS.places || mayChangeEnvironment(code)) return [undefined];
   return clients.flatMap(({ 0: start, index }) => {
     const [first, ...rest] = splitExpressions(code.slice(index + start.length), start.endsWith('='));
-    // node-postgres and libpq read this value if they get no address.
+    // node-postgres and libpq read this variable if they get no address.
     if (first === undefined) return 'PGHOST';
     const options = [first, ...rest].flatMap((each) => (each.startsWith('{') ? splitExpressions(each.slice(1)) : each));
     const named = originsOfOptions(options, code, new Set());

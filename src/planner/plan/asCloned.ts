@@ -38,7 +38,7 @@ function keepCommands(keys: AppKeys, isKnown: (text: string | undefined) => bool
   keys.processes = Object.fromEntries(Object.entries(keys.processes ?? {}).filter(([, each]) => isKnown(each.command)));
 }
 
-/** Takes out what `clone`, the same app in a fresh clone, does not have. The file asks for such a value. */
+/** Takes out what `clone`, the same app in a fresh clone, does not have. The file asks for such a variable. */
 export function hidePrivate(sheet: Sheet, clone: Sheet | undefined): void {
   const known = new Set(
     [clone?.set, clone?.offered].flatMap((keys = {}) => [...commandsOf(keys), ...Object.values(keys.env ?? {})]),

@@ -96,7 +96,7 @@ async function readSheets(folders: FolderReader, folder: string, choices: Choice
   const facts = await readFacts(folders, folder, dockerfile);
   const layout = { ...facts, ...arrange(facts, subfolders) };
   const first = applyRules(layout, choices, []);
-  // Another app that can't work must not keep the folder's own from being deployed. But pages need their API.
+  // Another app that can't work must not keep the folder's own from being deployed. But a front end needs its API.
   const dropped = first.all.filter(
     ({ isMain, isApi, build, sheet }) =>
       !isMain && !(isApi === true && build?.problem === undefined) && sheet.refusals.length > 0,

@@ -7,7 +7,7 @@ import type { AppDraft, Decisions, EnvValue, Question } from '../../core/deploy/
 export const YES = 1;
 
 export class Remarks {
-  /** What the cluster can't run. A program's deploy stops. */
+  /** What the cluster can't run. An API caller's deploy stops. */
   readonly refusals: Note[] = [];
   readonly warnings: Note[] = [];
   /** What was read and dropped. */

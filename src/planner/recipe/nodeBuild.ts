@@ -36,7 +36,7 @@ export interface NodeBuild extends ImageVersion {
   readonly keepsPackages: boolean;
 }
 
-/** Heroku runs its own script in place of `build`. A server often builds its pages with it. */
+/** Heroku runs its own script in place of `build`. A server often builds its front end with it. */
 const chooseScript = ({ scripts }: Manifest, isSite: boolean): string | undefined =>
   (isSite ? ['build'] : ['heroku-postbuild', 'build']).find((name) => name in scripts);
 

@@ -9,7 +9,7 @@ import { findStore, QUEUES, REDIS } from '../../core/deploy/project/frameworks/l
 /** This domain never resolves. */
 const HOST = `${PLACEHOLDER_MARK}.invalid`;
 const MAX_NAMES = 100;
-/** A tool's configuration uses a value during the build, as for an upload of source maps, or copies it into the app. */
+/** A tool's configuration uses a variable during the build, as for an upload of source maps, or copies it into the app. */
 const OF_A_TOOL = /^(?!drizzle|prisma)[^/]*\.config\.\w+$/;
 const OF_DATABASE = /(?:DATABASE|POSTGRES|MONGO|MYSQL|DB|DIRECT)\w*_UR[LI]/;
 const OF_REDIS = /(?:REDIS|VALKEY)_URL$/;

@@ -12,7 +12,7 @@ import { chooseGeneratedSite, chooseSite, type SiteRecipe } from './site';
 
 export type Recipe = GoRecipe | NodeServerRecipe | NodeSiteRecipe | PythonRecipe | SiteRecipe;
 
-/** Rack and Laravel are started by these, so a package.json beside them only builds their pages. */
+/** Rack and Laravel are started by these, so a package.json beside them only builds their front end. */
 const OTHER_SERVERS = ['config.ru', 'artisan'];
 
 /** Projects that have no template. They are recognized so that their source code is not published as a static site. */
@@ -36,7 +36,7 @@ function findOtherApp({ names, paths }: Outline): Misfit | undefined {
   return what === undefined ? undefined : { misfit: 'noTemplate', what };
 }
 
-/** Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed. */
+/** Apps in other languages often have a package.json for their front end, so Node leads only if nothing else is listed. */
 function chooseByLanguage(folder: Outline, code: Code): (Recipe | Misfit)[] {
   const node = chooseNode(folder, code);
   const python = choosePython(folder, code);
@@ -52,7 +52,7 @@ export function chooseRecipes(folder: Outline, code: Code): (Recipe | Misfit)[] 
   const found = chooseByLanguage(folder, code);
   const recipes = found.filter(isRecipe);
   const servers = recipes.filter((recipe) => !isStatic(recipe));
-  // The pages of an app don't work without its server.
+  // The front end of an app does not work without its server.
   if (servers.length > 0 && !OTHER_SERVERS.some((name) => folder.names.has(name))) return servers;
   const other = findOtherApp(folder) ?? (recipes.length > 0 ? undefined : chooseGeneratedSite(folder));
   if (other !== undefined) return [other];
@@ -68,7 +68,7 @@ export function isAppInOtherLanguage(folder: Outline): boolean {
   return findOtherApp({ ...folder, paths }) !== undefined;
 }
 
-/** The subfolders that can be deployed by themselves. In an app in another language, a package.json only builds its pages. */
+/** The subfolders that can be deployed by themselves. In an app in another language, a package.json only builds its front end. */
 export function findAppsAmong(top: Outline, subfolders: readonly Subfolder[]): string[] {
   if (isAppInOtherLanguage(top)) return subfolders.flatMap(({ name, names }) => (names.has('Dockerfile') ? name : []));
   // Outside a workspace, a build would ask the registry for a neighbour.

@@ -7,7 +7,7 @@ export const FIELDS = ['host', 'port', 'name', 'user', 'password', 'url'] as con
 export const OF_REDIS = ':redis';
 
 export interface Reference {
-  /** The name of a further database, empty for the app's own, or `OF_REDIS`. */
+  /** The name of an additional database, empty for the app's own, or `OF_REDIS`. */
   readonly name: string;
   readonly field: (typeof FIELDS)[number];
 }

@@ -8,7 +8,7 @@ import {
 } from '../../core/model/machines/providers';
 
 /**
- * Finds out whose token a command is about, and checks a program's arguments against `allowed`. While only one vendor takes a
+ * Finds out whose token a command is about, and checks an API caller's arguments against `allowed`. While only one vendor takes a
  * token, there is no question and no argument `provider`.
  */
 export async function chooseVendor(

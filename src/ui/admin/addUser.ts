@@ -9,7 +9,7 @@ import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';
 
-/** Adds a colleague, who can then deploy apps. A program gets what the colleague needs to log in. */
+/** Adds a colleague, who can then deploy apps. An API caller gets what the colleague needs to log in. */
 export const addUser: Command = async ({ operator }, call) => {
   const given = call.by === 'apiCaller' ? readRequest(call.args) : undefined;
   const question = 'Which platform do you want to add a user to?';

@@ -3,7 +3,7 @@ import { clusterCommand } from '../calls/frames';
 import { showInfo } from '../dialogs';
 import { withPlatform } from './withPlatform';
 
-/** Never shows the password. A program gets the login instead, and the clipboard stays as it is. */
+/** Never shows the password. An API caller gets the login instead, and the clipboard stays as it is. */
 export const copyPassword = clusterCommand(
   withPlatform("Which platform's administrator password do you want to copy?"),
   async ({ core, cluster }, call) => {

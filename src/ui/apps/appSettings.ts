@@ -36,7 +36,7 @@ import { askForChange, type SettingsOfApp } from './settingQuestions';
 import { withConsent } from '../calls/consent';
 import { followDomain } from '../calls/newAddresses';
 
-/** A user changes one setting at a time. A program changes any number, and gets all settings back. */
+/** A user changes one setting at a time. An API caller changes any number, and gets all settings back. */
 export const appSettings = appCommand(
   {
     verb: 'change the settings of',
@@ -57,7 +57,7 @@ export const appSettings = appCommand(
       const ofCallers = callers === undefined ? [] : await replaceCallers(found, callers);
       const now = await read(found);
       const settings = { ...now.settings, ...reportModes(now.modes, changed), ...reportCallers(now.callers) };
-      // A program may pass the result back, and can't set this.
+      // An API caller may pass the result back, and can't set this.
       delete settings.prefersHttps;
       const warnings = [
         ...changed.warnings,

@@ -77,7 +77,7 @@ export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an
   tell(call, `${app} is destroyed.${kept}`);
 });
 
-/** Creates an app without a release. Resolves with its name for a program. */
+/** Creates an app without a release. Resolves with its name for an API caller. */
 const createApp: Command = async (services, call) => {
   if (call.by === 'apiCaller') call.args.allow('cluster', 'app');
   const cluster = await findPlatform(services, call, 'On which cluster do you want to create the app?');

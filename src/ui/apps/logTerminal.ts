@@ -76,7 +76,7 @@ export class LogTerminal extends BaseTerminal implements vscode.Pseudoterminal {
   }
 }
 
-/** Follows the log in a terminal. A program gets the last lines. */
+/** Follows the log in a terminal. An API caller gets the last lines. */
 export const showLogs = appCommand(
   { verb: 'show the logs of', allow: ['lines'] },
   async ({ core: operator, cluster, app }, call, services) => {

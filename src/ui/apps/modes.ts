@@ -1,4 +1,4 @@
-/** A password, paused work and maintenance, as App Settings offers them to users and programs. */
+/** A password, paused work and maintenance, as App Settings offers them to users and API callers. */
 import * as vscode from 'vscode';
 import { MODE_LIMITS } from '../../core/defaults/modes';
 import { setModes } from '../../core/apps/setModes';
@@ -26,7 +26,7 @@ import { reportError } from '../reportError';
 import type { Call } from '../target';
 import { findBrowserAddress } from './browserAddress';
 
-/** `modes` is only in results. It is ignored, so that a program which copies the settings of production leaves staging protected. */
+/** `modes` is only in results. It is ignored, so that an API caller which copies the settings of production leaves staging protected. */
 export const MODE_ARGUMENTS = ['password', 'openPaths', 'jobs', 'maintenance', 'maintenancePage', 'modes'];
 
 function readPassword(args: Arguments): ModeChanges['password'] {
@@ -46,7 +46,7 @@ export const readModeChanges = (args: Arguments): ModeChanges => ({
   ...(args.has('maintenancePage') && { page: args.string('maintenancePage') }),
 });
 
-/** For the result of a program. It is empty while no mode is on. */
+/** For the result of an API caller. It is empty while no mode is on. */
 export const reportModes = (modes: AppModes | undefined, { password, links }: ChangedModes) =>
   modes && {
     modes: {

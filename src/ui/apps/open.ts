@@ -19,7 +19,7 @@ import type { FoundApp } from '../calls/findApp';
 
 const CONNECT_MS = 5_000;
 
-/** Opens the app's page. Resolves with its address for a program, which can prevent the opening with `openBrowser: false`. */
+/** Opens the app's page. Resolves with its address for an API caller, which can prevent the opening with `openBrowser: false`. */
 export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, async (found, call, services) => {
   const { cluster, app } = found;
   const url = await withProgress(`Looking for the address of ${app}`, ({ signal }) => findUrl(services, found, signal));
@@ -38,7 +38,7 @@ export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, asyn
   return call.by === 'apiCaller' ? url : undefined;
 });
 
-/** A program gets the lasting address, but on this computer a browser may need another. A relay has neither that name nor HTTPS. */
+/** An API caller gets the lasting address, but on this computer a browser may need another. A relay has neither that name nor HTTPS. */
 async function chooseForBrowser({ context }: Services, { core, cluster, app }: FoundApp, url: string): Promise<string> {
   const relayed = await findBrowserAddress(url, context);
   if (relayed !== url || !isOnComputer(cluster)) return relayed;

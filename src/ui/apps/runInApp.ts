@@ -7,7 +7,7 @@ import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { AppCommandTerminal } from '../terminals/commandTerminal';
 
-/** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for a program. */
+/** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for an API caller. */
 export const runInApp = appCommand(
   { verb: 'run a command in', allow: ['command'] },
   async ({ core, cluster, app }, call) => {

@@ -10,7 +10,7 @@ import { list } from '../words';
 import { describeProcesses, describeStructure, offerDeploy, type FoundApp } from '../calls/findApp';
 import { withConsent } from '../calls/consent';
 
-/** Changes the number of processes of one type, or of several for a program. */
+/** Changes the number of processes of one type, or of several for an API caller. */
 export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, async (found, call) => {
   const processes = call.by === 'apiCaller' ? readProcesses(call.args) : await askForProcesses(found, call.target);
   if (processes === undefined) return undefined;

@@ -31,11 +31,11 @@ function report(text: string, warnings: readonly string[]): void {
   else void showWarning([text, ...new Set(warnings)].join(' '));
 }
 
-/** For programs. Null: the app is from before sites were isolated, and has no list. */
+/** For API callers. Null: the app is from before sites were isolated, and has no list. */
 export const reportCallers = (callers: AppCallers | undefined) =>
   callers && { allowedCallers: callers.acceptsOlderApps ? null : callers.allowed };
 
-/** Undefined if the program does not name the setting. */
+/** Undefined if the API caller does not name the setting. */
 export function readCallersArgument({ core, cluster }: FoundApp, args: Arguments): string[] | null | undefined {
   if (!args.has('allowedCallers')) return undefined;
   if (args.value('allowedCallers') === null) return null;

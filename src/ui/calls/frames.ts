@@ -1,4 +1,4 @@
-/** Frames for commands. Each checks a program's arguments and finds the target, and runs its `work` unless the user has cancelled. */
+/** Frames for commands. Each checks an API caller's arguments and finds the target, and runs its `work` unless the user has cancelled. */
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
 import { resolveTarget, type Call, type TargetOptions } from '../target';
@@ -6,9 +6,9 @@ import { findApp, type FoundApp } from './findApp';
 import type { Command, Services } from './services';
 
 interface Accepts {
-  /** The arguments that a program may pass besides those that name the target. */
+  /** The arguments that an API caller may pass besides those that name the target. */
   readonly allow?: readonly string[];
-  /** The action for which a program must pass `confirmed: true`, such as "Removing a node". `work` asks the user. */
+  /** The action for which an API caller must pass `confirmed: true`, such as "Removing a node". `work` asks the user. */
   readonly confirms?: string;
 }
 

@@ -71,7 +71,7 @@ export function offerNewAddresses(services: Services, call: Call, cluster: Clust
     offer(services, call, cluster, scope).catch((error: unknown) => reportError(error, services.log));
 }
 
-/** A user gets the offer, and a program this warning. The domain has changed by now, so a failure here does not fail the command. */
+/** A user gets the offer, and an API caller this warning. The domain has changed by now, so a failure here does not fail the command. */
 export async function followDomain(
   services: Services,
   call: Call,

@@ -40,7 +40,7 @@ export interface Services {
 }
 
 /**
- * Resolves the target, asks for confirmation and calls the operator with a progress notification. A program that called the
+ * Resolves the target, asks for confirmation and calls the operator with a progress notification. An API caller that called the
  * command gets the result.
  */
 export type Command = (services: Services, call: Call) => Promise<unknown>;

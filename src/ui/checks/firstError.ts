@@ -21,7 +21,7 @@ export function watchForFirstError(
 ): void {
   for (const { app } of results) stops.get(`${cluster.id}/${app}`)?.();
   const names = results.map(({ app }) => app);
-  // The deploy itself has reported an app whose first page fails.
+  // The deploy itself has reported an app whose home page fails.
   const answering = results.filter(({ isAnswering }) => isAnswering).map(({ app }) => app);
   if (names.length === 0 || !hasAbility(cluster, 'checks')) return;
 

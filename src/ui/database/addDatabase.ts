@@ -33,7 +33,7 @@ export const addDatabase = appCommand(
         core.databases.add(cluster.id, chosen.app, context, options),
       );
     }
-    // The row of an unfinished further database passes its id.
+    // The row of an unfinished additional database passes its id.
     const app = appOfDatabase(chosen.app);
     const name = furtherNameOf(chosen.app);
     const found = { core, cluster, app };

@@ -14,7 +14,7 @@ import { addDatabase } from './addDatabase';
 import { withConsent } from '../calls/consent';
 import { MAX_PORT } from '../../core/model/network';
 
-/** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
+/** An API caller passes `sql`, and gets the exit code and the output instead of a terminal. */
 const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core, cluster, app }, call) => {
   if (call.by === 'apiCaller') {
     const sql = call.args.string('sql');

@@ -1,4 +1,4 @@
-/** The deploy and its plan for programs, which are asked nothing. */
+/** The deploy and its plan for API callers, which are asked nothing. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';

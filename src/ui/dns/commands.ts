@@ -60,7 +60,7 @@ async function showReport(
   if (chosen === title) await runRemedy(remedy, new Target(id));
 }
 
-/** Copies a text about the platform's names. A program gets it as the result instead. */
+/** Copies a text about the platform's names. An API caller gets it as the result instead. */
 const copyText =
   (what: {
     readonly question: string;

@@ -64,7 +64,7 @@ const removeFolder = folderCommand(
   },
 );
 
-/** A program gets the address for `vscode.workspace.fs`. */
+/** An API caller gets the address for `vscode.workspace.fs`. */
 const browse = folderCommand({ verb: 'browse the shared folder of' }, async (found, call) => {
   const uri = uriOf(found.cluster.id, found.app);
   if (call.by === 'apiCaller') return uri.toString();

@@ -70,7 +70,7 @@ export async function askForOwnCertificate(found: FoundApp, certificates: readon
     void (warning === undefined ? showInfo(message) : showWarning(`${message} ${warning}`, 'OK'));
 }
 
-/** For a program. `certificate` is the text of a bundle, or null. Resolves with a warning, if there is one. */
+/** For an API caller. `certificate` is the text of a bundle, or null. Resolves with a warning, if there is one. */
 export async function applyCertificateArgument(found: FoundApp, args: Arguments): Promise<string | undefined> {
   if (!args.has('certificate')) return undefined;
   return (await (args.value('certificate') === null ? remove(found) : add(found, args.secret('certificate')))).warning;

@@ -12,7 +12,7 @@ import { serverSshCommand } from '../servers/serverSshCommand';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../terminals/sshCommand';
 import { resolveTarget } from '../target';
 
-/** Copies one property of a node to the clipboard. A program gets it as the result instead. */
+/** Copies one property of a node to the clipboard. An API caller gets it as the result instead. */
 const copyProperty =
   (name: string, read: (node: NodeSnapshot) => string | undefined): Command =>
   async ({ operator }, call) => {

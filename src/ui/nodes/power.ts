@@ -130,7 +130,7 @@ async function offerNextNode(cluster: ClusterSnapshot | undefined, nodeName: str
   }
 }
 
-/** Tells a program which argument replaces the confirmation dialog. */
+/** Tells an API caller which argument replaces the confirmation dialog. */
 function withBreakQuorumHint(error: unknown): unknown {
   if (!ClusterError.is(error, 'breaksQuorum')) return error;
   const { code, remedy, message } = error;

@@ -13,7 +13,7 @@ const BUTTON = 'Repair Cluster';
 const WITHOUT_REBOOT =
   'The agents are updated one at a time, without a reboot, and your apps keep running. The update waits for running deploys, restores and backups.';
 
-/** Lists what is missing on a cluster and restores it after confirmation. A program gets the list of restored items. */
+/** Lists what is missing on a cluster and restores it after confirmation. An API caller gets the list of restored items. */
 export const repairCluster = clusterCommand(
   {
     question: 'Which cluster do you want to repair?',

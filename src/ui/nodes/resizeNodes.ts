@@ -57,7 +57,8 @@ export const resizeNodes = clusterCommand(
     const { id, name } = cluster;
     const { sizes } = core;
     const readOffers = () => withProgress('Reading the sizes', ({ signal }) => sizes.listSizes(id, signal));
-    const size = call.by === 'apiCaller' ? call.args.string('size') : await askForSize(core, cluster, await readOffers());
+    const size =
+      call.by === 'apiCaller' ? call.args.string('size') : await askForSize(core, cluster, await readOffers());
     if (size === undefined) return undefined;
     const erased = await guardNodes(call, { core, cluster });
     const resized = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));

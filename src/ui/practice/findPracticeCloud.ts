@@ -17,7 +17,7 @@ export async function findPracticeCloud(
   return (await choose(items, { title: 'Which practice cloud do you want to use?' }))?.provider;
 }
 
-/** The argument `provider` of a program, or the provider of its `cluster`. */
+/** The argument `provider` of an API caller, or the provider of its `cluster`. */
 export async function readProvider(operator: LazyOperator, call: Call & { by: 'apiCaller' }): Promise<ProviderName> {
   const found = call.args.has('cluster') ? await resolveTarget(operator, call, { question: '' }) : undefined;
   return found?.cluster.provider ?? call.args.oneOf('provider', PROVIDER_NAMES, 'practice');

@@ -23,7 +23,7 @@ export const repair: Command = async ({ operator }, call) => {
   await core.refresh();
 };
 
-/** The providers with this failure. If a program has started it without a cluster, it may not be listed: use `practice`. */
+/** The providers with this failure. If an API caller has started it without a cluster, it may not be listed: use `practice`. */
 function findProviders(faults: readonly SimulatedFailure[], id: string | undefined): Iterable<ProviderName> {
   const found = faults.filter((active) => id === undefined || active.id === id).map(({ provider }) => provider);
   return new Set(found.length === 0 ? ['practice'] : found);

@@ -122,7 +122,7 @@ const settings = redisCommand({ verb: 'change', allow: ['memoryMb', 'isCache'] }
   tell(call, `The Redis of ${app} has its new setting.`);
 });
 
-/** A program passes `commands`, and gets the exit code and the output instead of a terminal. */
+/** An API caller passes `commands`, and gets the exit code and the output instead of a terminal. */
 const openCli = redisCommand({ verb: 'open', allow: ['commands'] }, async ({ core, cluster, app }, call) => {
   if (call.by === 'apiCaller') {
     const commands = call.args.string('commands');

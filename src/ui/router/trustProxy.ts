@@ -6,7 +6,7 @@ import { count } from '../words';
 
 const splitNetworks = (text: string): string[] => [...new Set(text.match(/[^\s,;]+/g))];
 
-/** Sets the networks whose X-Forwarded-* headers reach the apps. A program that names no networks only reads them. */
+/** Sets the networks whose X-Forwarded-* headers reach the apps. An API caller that names no networks only reads them. */
 export const trustProxy = clusterCommand(
   {
     question: 'Which cluster is behind a proxy?',

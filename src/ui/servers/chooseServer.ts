@@ -14,7 +14,7 @@ import { LOGIN_ARGUMENTS, logInForApiCaller, readServers } from './readServers';
 /** Of Add Node and Replace Node. */
 export const SERVER_ARGUMENTS = ['server', ...LOGIN_ARGUMENTS];
 
-/** The server that a program gives. Undefined: the cluster takes none, or an interrupted change has one. */
+/** The server that an API caller gives. Undefined: the cluster takes none, or an interrupted change has one. */
 export async function readServer(
   operator: Operator,
   cluster: ClusterSnapshot,
@@ -29,7 +29,9 @@ export async function readServer(
     if (operator.servers.arriving(cluster.id) !== undefined) return undefined;
     throw invalidInput('"server" is missing. Name the server for the node, such as "root@203.0.113.7".');
   }
-  const [login] = await logInForApiCaller(operator, readServers(args, [args.value('server')]), { clusterId: cluster.id });
+  const [login] = await logInForApiCaller(operator, readServers(args, [args.value('server')]), {
+    clusterId: cluster.id,
+  });
   return login;
 }
 

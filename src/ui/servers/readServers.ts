@@ -19,7 +19,7 @@ export interface GivenServers {
   readonly answers: LoginAnswers;
 }
 
-/** Reads servers from a program's arguments. Connects to nothing. */
+/** Reads servers from an API caller's arguments. Connects to nothing. */
 export function readServers(args: Arguments, values: readonly unknown[]): GivenServers {
   const list = v.optional(v.pipe(v.array(v.unknown()), v.maxLength(MAX_FINGERPRINTS)), []);
   const given = args.readSecret('fingerprints', v.message(list, `a list of at most ${MAX_FINGERPRINTS} strings`));

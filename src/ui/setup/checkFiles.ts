@@ -9,7 +9,7 @@ import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
 
-/** An empty text, or sentences that end with a space. @throws ClusterError invalidInput if a program has not agreed to delete files */
+/** An empty text, or sentences that end with a space. @throws ClusterError invalidInput if an API caller has not agreed to delete files */
 export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapshot, call: Call): Promise<string> {
   const isLocal = isOnComputer(cluster);
   // Files in a bucket stay, so they are not worth the wait for nodes that don't answer.

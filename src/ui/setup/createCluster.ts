@@ -86,7 +86,7 @@ export const resumeSetup = clusterCommand(
   },
 );
 
-/** Resume Setup also mends problems of the nodes, for which the user need not give up the steps. Undefined: cancelled. */
+/** Resume Setup also fixes problems of the nodes, for which the user need not give up the steps. Undefined: cancelled. */
 async function askForExtent({
   name,
   guideSteps = [],

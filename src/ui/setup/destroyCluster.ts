@@ -89,7 +89,7 @@ async function checkDatabases(core: Operator, { id, name }: { id: string; name: 
 
 type Left = { readonly notes: readonly string[] } | undefined;
 
-/** What is left may be billed, so the warning has a button and stays on the screen. A program gets the sentences. */
+/** What is left may be billed, so the warning has a button and stays on the screen. An API caller gets the sentences. */
 async function destroy(
   core: Operator,
   { id, name }: { id: string; name: string },

@@ -42,7 +42,7 @@ export interface Entry {
   readonly label: string;
   readonly icon: string;
   isFor(place: Hosting): boolean;
-  /** The wizard's defaults, where they differ from the defaults for programs. */
+  /** The wizard's defaults, where they differ from the defaults for API callers. */
   readonly defaults?: Changes;
   /** True while an answer without a default is missing, or the given one is taken. It is then asked for before the list is shown. */
   isMissing?(draft: Draft): boolean;

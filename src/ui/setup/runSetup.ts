@@ -20,7 +20,7 @@ import { tellNextStep } from './nextStep';
 
 export interface Setup {
   readonly title: string;
-  /** Called by the user, not by a program. */
+  /** Called by the user, not by an API caller. */
   readonly isInteractive: boolean;
   /** The caller goes on with the new cluster, so no next steps are suggested. */
   readonly goesOn?: boolean;

@@ -24,7 +24,7 @@ export interface ToolCall {
   readonly signal: AbortSignal;
   /** False: the call does not come from a chat, so it opens no box. That is not known yet when it is confirmed. */
   readonly mayAsk: boolean;
-  /** Calls a command as a program does. */
+  /** Calls a command as an API caller does. */
   readonly command: (id: string, args: object) => Promise<unknown>;
 }
 

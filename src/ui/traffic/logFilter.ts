@@ -1,4 +1,4 @@
-/** What programs and coding agents may ask about the last days of an app. */
+/** What API callers and coding agents may ask about the last days of an app. */
 
 import { MINUTE } from '../../core/model/measures';
 import type { FoundApp } from '../calls/findApp';

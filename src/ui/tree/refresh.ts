@@ -1,6 +1,6 @@
 import type { Command } from '../calls/services';
 
-/** Refreshes everything, even while the view is hidden. A program can choose one cluster. */
+/** Refreshes everything, even while the view is hidden. An API caller can choose one cluster. */
 export const refresh: Command = async ({ operator, tree }, call) => {
   // A user always refreshes everything: VS Code passes the selected row to the buttons of the view's title.
   const args = call.by === 'apiCaller' ? call.args.allow('cluster') : undefined;

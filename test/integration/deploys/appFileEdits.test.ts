@@ -91,7 +91,10 @@ describe('An edit of deis.jsonc', () => {
     assert.equal(settings('shop-api').isPrivate, true);
 
     computer.write({ 'deis.jsonc': '{ "apps": { "pages": { "folder": "client" } } }' });
-    assert.match(textOf(await computer.deployAsApiCaller('shop')), /no longer has shop-api, but that app keeps running/);
+    assert.match(
+      textOf(await computer.deployAsApiCaller('shop')),
+      /no longer has shop-api, but that app keeps running/,
+    );
     assert.notEqual(cluster.running('shop-api'), undefined);
     assert.equal(textOf(await computer.deployAsApiCaller('shop')), '');
   });

@@ -136,7 +136,10 @@ describe('A deis.jsonc', () => {
 
     computer.remove('deis.jsonc', CRASHES);
     computer.write(compose('two'));
-    assert.match(textOf(await computer.deployAsApiCaller('shop')), /^shop has no deis.jsonc.*Compose file.*not applied/);
+    assert.match(
+      textOf(await computer.deployAsApiCaller('shop')),
+      /^shop has no deis.jsonc.*Compose file.*not applied/,
+    );
     assert.equal(cluster.running('shop')?.env['MODE'], 'one');
   });
 
@@ -172,7 +175,10 @@ describe('A deis.jsonc', () => {
       ['shop-api', 'api', {}],
       ['other', 'api', { plan: true }],
     ] as const)
-      assert.match(textOf(await computer.deployAsApiCaller(app, folder, args), 'output'), /deis\.jsonc was not applied/);
+      assert.match(
+        textOf(await computer.deployAsApiCaller(app, folder, args), 'output'),
+        /deis\.jsonc was not applied/,
+      );
 
     computer.write({ 'deis.jsonc': 'wrong' });
     assert.equal(textOf(await computer.deployAsApiCaller('shop-api', 'api', {}), 'error'), '');

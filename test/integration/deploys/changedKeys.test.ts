@@ -13,7 +13,10 @@ describe('The key of an app with data', () => {
   it('is not changed by a program, and the window says first that the app would start empty', async (t) => {
     const { cluster, computer } = await deployed(t);
     computer.write(fileOf({ pages, backend: API }));
-    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.match(
+      textOf(await computer.deployAsApiCaller('shop'), 'error'),
+      /shop-backend.*start empty.*shop-api.*"api"/,
+    );
     assert.equal(cluster.records.length, 2);
 
     const shown = await computer.deploy('', APPLY());
@@ -99,7 +102,10 @@ describe('The key of an app with data', () => {
       ...fileOf({ pages, backend: { ...API, folder: 'back' } }),
       'back/Dockerfile': CODE['server/Dockerfile'],
     });
-    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.match(
+      textOf(await computer.deployAsApiCaller('shop'), 'error'),
+      /shop-backend.*start empty.*shop-api.*"api"/,
+    );
     assert.equal(cluster.records.length, 2);
 
     const shown = await computer.deploy('', APPLY());

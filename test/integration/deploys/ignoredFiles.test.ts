@@ -225,7 +225,11 @@ describe('A generated static site', () => {
     const usual = '<FilesMatch "\\.bak$">\nRequire all denied\n</FilesMatch>\n# Require valid-user';
     const { cluster, computer } = await published(t, { 'index.html': '', '.htaccess': usual });
     computer.write(PASSWORD);
-    for (const deploy of [() => computer.deploy(), () => computer.deployAsApiCaller('shop'), () => computer.push('shop')])
+    for (const deploy of [
+      () => computer.deploy(),
+      () => computer.deployAsApiCaller('shop'),
+      () => computer.push('shop'),
+    ])
       assert.match(await errorOf(deploy()), /admin\/\.htaccess protects pages .* \.dockerignore/);
     computer.write({ '.dockerignore': 'admin' });
     assert.equal(await errorOf(computer.deployAsApiCaller('shop')), '');

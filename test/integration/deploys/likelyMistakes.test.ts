@@ -46,13 +46,18 @@ describe('A file that is almost called deis.jsonc', () => {
   it('is named beside the real one', async (t) => {
     const { computer } = await deployed(t);
     computer.write({ 'deis.staging.jsonc': PRIVATE });
-    for (const shown of [await computer.deploy(), await computer.deployAsApiCaller('shop'), await computer.push('shop')])
+    for (const shown of [
+      await computer.deploy(),
+      await computer.deployAsApiCaller('shop'),
+      await computer.push('shop'),
+    ])
       assert.match(textOf(shown), /"deis\.staging\.jsonc" is not read.*Set App Configuration/);
   });
 });
 
 describe('A text that is almost a reference', () => {
-  const mistakesOf = (site: object): string => describeLikelyMistakes(parseAppFile(JSON.stringify({ apps: { site } }))).join();
+  const mistakesOf = (site: object): string =>
+    describeLikelyMistakes(parseAppFile(JSON.stringify({ apps: { site } }))).join();
 
   it('is told from other texts', () => {
     for (const A of ['${site.url}', '{{ site.url }}', '${{site.url}/a', '$(site.url)', '$site.url', '${SITE.URL}'])

@@ -80,7 +80,10 @@ describe('A second copy of a site with an internal name', () => {
 
   it('is told that the cure also takes the name from the first copy', async (t) => {
     const { computer, settings } = await deployed(t, lone({ internalName: 'web' }));
-    assert.match(textOf(await computer.deployAsApiCaller('staging'), 'error'), /loses the name.*http:\/\/shop\.internal/);
+    assert.match(
+      textOf(await computer.deployAsApiCaller('staging'), 'error'),
+      /loses the name.*http:\/\/shop\.internal/,
+    );
 
     computer.write(lone({}));
     await computer.deployAsApiCaller('shop');

@@ -67,7 +67,7 @@ export async function createFromImage(
   return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask)).Id;
 }
 
-/** The same with the image, the values and the shared folder of a release. */
+/** The same with the image, the variables and the shared folder of a release. */
 export async function createContainer(
   { app = '', config, build, folder }: RunData,
   options: ContainerOptions,

@@ -32,7 +32,7 @@ interface Push {
 
 interface Deployed extends Pick<ArchiveInput, 'source' | 'counts' | 'uploads'> {
   readonly commit?: string | undefined;
-  /** The summary of the values that change with the image. */
+  /** The summary of the variables that change with the image. */
   readonly values?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The apps of a folder are built one by one, and released only when all builds have passed. Their new values wait for that too. */
+/** The apps of a folder are built one by one, and released only when all builds have passed. Their new variables wait for that too. */
 import { joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
 import { warnOfMissingBackups } from './missingBackups';

@@ -25,7 +25,7 @@ function commitOfPush({ releases }: AppRecord, push: Push | undefined): Released
   return { ...release?.commit, id: push.commit, version: push.version };
 }
 
-/** An older agent records no commit when it changes a value, so all releases of the running image count. */
+/** An older agent records no commit when it changes a variable, so all releases of the running image count. */
 export function runningCommit(app: AppRecord): ReleasedCommit | undefined {
   const tag = app.releases[0]?.tag;
   const ofImage = app.releases.filter((release) => tag !== undefined && release.tag === tag);

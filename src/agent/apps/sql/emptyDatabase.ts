@@ -46,7 +46,7 @@ const USUAL_HOST = /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/;
 /** A name with dots, or an IP address other than the loopback's. */
 const REMOTE_HOST = /^(?!127\.)[\w-]{1,63}(?:\.[\w-]{1,63}){2,10}$/;
 
-/** The command may use such a value in place of DATABASE_URL. Whatever its name, a host counts if a value beside it has PostgreSQL's port. */
+/** The command may use such a variable in place of DATABASE_URL. Whatever its name, a host counts if a variable beside it has PostgreSQL's port. */
 export function namesOtherDatabase(config: ReleaseData['config']): boolean {
   const values = Object.entries(config);
   const families = values.flatMap(([name, value]) => (value === '5432' ? (/^(.+)PORT$/.exec(name)?.[1] ?? []) : []));

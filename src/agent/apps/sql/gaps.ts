@@ -8,7 +8,7 @@ import type { ReleaseData } from '../../cluster/releaseRecord';
 import { acceptedOf, entriesOf, findOpenFiles, toAcceptedLine } from './sqlRecord';
 
 export interface Gaps {
-  /** New numbered files that an order can apply. */
+  /** New numbered files that the option `sql` can apply. */
   readonly steps: SqlFileHash[];
   /** New numbered files that run only if the user picks them. */
   readonly others: SqlFileHash[];

@@ -1,5 +1,5 @@
 /**
- * The values that an app gets from its databases. A release stores references as text, and they are resolved whenever a container is
+ * The variables that an app gets from its databases. A release stores references as text, and they are resolved whenever a container is
  * made. So no release has a password, and a rollback gets the databases that the app has now.
  */
 import { databaseIdOf, variableOf } from '../../../core/model/data/databaseNames';
@@ -31,7 +31,7 @@ function fieldOf(url: string, field: Reference['field']): string {
   return { host: hostname, port, name: pathname.slice(1), user: username || 'default', password, url }[field];
 }
 
-/** Undefined if the value refers to a database that is not in `urls`. */
+/** Undefined if the variable refers to a database that is not in `urls`. */
 function resolve(template: string, urls: Urls): string | undefined {
   if (referencesIn(template).some((reference) => reference === undefined || !urls.has(reference.name)))
     return undefined;
@@ -58,7 +58,7 @@ const unresolved = (data: ReleaseData, urls: Urls): string[] =>
 const refersToDatabase = ({ config, templates }: ReleaseData, key: string): boolean =>
   templates?.includes(key) === true && referencesIn(config[key] ?? '').length > 0;
 
-/** A release as it runs. A value that refers to a destroyed database is left out, as that database's URL is. */
+/** A release as it runs. A variable that refers to a destroyed database is left out, as that database's URL is. */
 export function withDatabase(app: Linked, data: ReleaseData): ReleaseData {
   const config = resolveAll(data, targetsOf(app));
   for (const [name, url] of urlsOf(app)) {
@@ -83,7 +83,7 @@ export function warnOfLostDatabases(app: AppRecord, data: ReleaseData): string[]
       ];
 }
 
-/** A release from before Add Database may have values that the user has agreed to replace. */
+/** A release from before Add Database may have variables that the user has agreed to replace. */
 export function withoutReplacedValues(app: Linked, data: ReleaseData): ReleaseData {
   const keys = [...urlsOf(app).keys()].map(variableOf).filter((key) => !refersToDatabase(data, key));
   keys.push(...Object.keys(redisValuesOf(app)));

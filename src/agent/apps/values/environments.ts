@@ -46,7 +46,7 @@ export async function readEnvironments(name: string): Promise<Result<'environmen
     ...releases.map(({ version }) => version),
     ...containers.map((each) => Number(each.Labels[LABEL.version] ?? 0)),
   ];
-  // Every process gets these, which are values of the app only if a release sets them.
+  // Every process gets these, which are variables of the app only if a release sets them.
   const own = ofTasks.filter(([key]) => key !== 'PORT' && key !== 'PYTHONUNBUFFERED');
   const others = [...replaced, ...own, ...spares];
   const all = [...releases.flatMap(({ values }) => Object.entries(values)), ...others];

@@ -1,5 +1,5 @@
 /**
- * An app that has taken all its connections must not lock out the psql or the migration that would mend it. Raising its limit would not
+ * An app that has taken all its connections must not lock out the psql or the migration that would fix it. Raising its limit would not
  * help, because its pools would take the new connections too. So each database has a spare login, which acts as the app's role.
  */
 import { createHmac } from 'node:crypto';

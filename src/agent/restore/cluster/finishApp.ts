@@ -62,7 +62,7 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
     app = withLink(app, name, { url: url.replace(/^\w+/, scheme) });
   }
   const restored = { ...saved.release, build: undefined };
-  // Values that the user has set in the meantime stay.
+  // Variables that the user has set in the meantime stay.
   const data = withValues(restored, own.config)?.data ?? restored;
   app = withRelease({ ...app, formerScale: scaleOf(old, saved), stopped: saved.stopped }, id, SUMMARY, data);
   return { app: withStage(app, saved.release.build === undefined ? 'done' : 'start'), data };

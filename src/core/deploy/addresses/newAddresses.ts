@@ -1,4 +1,4 @@
-/** How the hosts and addresses in values follow an app's domains, and HTTPS. */
+/** How the hosts and addresses in variables follow an app's domains, and HTTPS. */
 import { fieldsOfKind, type FileRecord } from '../../model/apps/appFile';
 import { redirectTargetOf } from '../../model/apps/primaryDomain';
 import { isWildcard, withoutWildcards } from '../../model/apps/wildcards';
@@ -14,7 +14,7 @@ export interface DomainEvent {
 }
 
 export interface AddressChange {
-  /** The names that values should leave for `newDomain`. */
+  /** The names that variables should leave for `newDomain`. */
   readonly defaultHosts: readonly string[];
   readonly newDomain: string | undefined;
   /** The app's names that have a certificate, or are to get one. */
@@ -86,7 +86,7 @@ async function readChange(
   const defaultHosts = [usual, `${app}.${known ?? LOCAL_DOMAIN}`, localHost(app)];
   switch (event?.kind) {
     case undefined:
-      // HTTP keeps working on this computer, so only Enable HTTPS moves values there.
+      // HTTP keeps working on this computer, so only Enable HTTPS moves variables there.
       if (hasLocalHttps(known)) secureHosts.push(...defaultHosts);
       return { defaultHosts, newDomain: undefined, secureHosts };
     case 'added': {
@@ -105,7 +105,7 @@ async function readChange(
   }
 }
 
-/** The values that should follow the domains and certificates of `app`, by the app that has them. */
+/** The variables that should follow the domains and certificates of `app`, by the app that has them. */
 export async function findNewAddresses(
   cluster: OpenCluster,
   app: string,
@@ -115,12 +115,12 @@ export async function findNewAddresses(
 ): Promise<Map<string, Record<string, string>>> {
   const { id, run, apps, context } = cluster;
   const change = await readChange(cluster, app, event);
-  // The old address now redirects or is gone, so it also matters in the values that the user has set, in any app.
+  // The old address now redirects or is gone, so it also matters in the variables that the user has set, in any app.
   const isUrgent = event !== undefined && event.kind !== 'added';
   const found = new Map<string, Record<string, string>>();
   for (const { id: owner } of await apps.list(id, context.signal)) {
     const planned = plannedApp(kept, owner)?.addresses;
-    // A push may have added a value, and does not update the kept plan.
+    // A push may have added a variable, and does not update the kept plan.
     const lines = planned && fieldsOfKind((await readRecord?.(owner))?.fields, 'value');
     const names = planned && [
       ...planned,

@@ -1,4 +1,4 @@
-/** The addresses of a folder's apps: which ones new apps get, and how they are put into values. */
+/** The addresses of a folder's apps: which ones new apps get, and how they are put into variables. */
 import { localBrowserAddressOf, localHttpsAddressOf, localPortOf } from '../../apps/appAddresses';
 import type { AppDetails } from '../../model/cluster/apps';
 import { ClusterError } from '../../model/errors';
@@ -73,7 +73,7 @@ export interface NewSite {
 }
 
 /**
- * On this computer, gives the folder's new apps the addresses that their logins need. It comes before their values are filled in. Elsewhere
+ * On this computer, gives the folder's new apps the addresses that their logins need. It comes before their variables are filled in. Elsewhere
  * all apps are below one domain, and get HTTPS with their certificates.
  */
 export async function chooseAddresses(cluster: OpenCluster, site: NewSite): Promise<void> {

@@ -73,7 +73,7 @@ const SUSPECTS = {
     'This image has run before, so check what has changed since: the tables of its database, a variable, or a service that it uses.',
 };
 
-/** Most rules blame the code, its packages or the app's setup. A change that keeps all of those can't be mended there. */
+/** Most rules blame the code, its packages or the app's setup. A change that keeps all of those can't be fixed there. */
 function fitToChange(found: Diagnosis, output: Output): Diagnosis {
   const { onlyChange } = output;
   if (onlyChange === undefined) return found;

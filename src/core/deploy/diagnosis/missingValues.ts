@@ -21,7 +21,7 @@ const MISSING_VALUE = [
   String.raw`path"?: \[\s{0,20}${QUOTED}\s{0,20}\],\s{0,20}"?message"?: ["'](?:Required|Invalid input: expected \w{1,10}, received undefined)`,
 ].map((source) => new RegExp(source, 'g'));
 
-/** What apps write themselves. They use the same words for a value that they can do without. */
+/** What apps write themselves. They use the same words for a variable that they can do without. */
 const OWN_WORDS = [
   String.raw`(?=[A-Z\d]{1,40}_)${QUOTED} (?:env(?:ironment)? var(?:iable)? )?(?:is required|is not set|is missing|must be set)`,
   `[Mm]issing (?:required )?env(?:ironment)? var(?:iable)?s?:? ${QUOTED}`,

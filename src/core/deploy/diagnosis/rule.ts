@@ -28,7 +28,7 @@ export interface AppFacts {
   readonly name: string;
   /** The names at which visitors ask for the app. */
   readonly hosts: readonly string[];
-  /** Its first page is no server error, so only a refused name can keep it from working. */
+  /** Its home page is no server error, so only a refused name can keep it from working. */
   readonly isAnswering?: boolean;
   readonly configNames: readonly string[];
   readonly hasDatabase: boolean;

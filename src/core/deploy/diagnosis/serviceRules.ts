@@ -1,4 +1,4 @@
-/** Errors of a running app or a release command that no correction of the failing line would mend. */
+/** Errors of a running app or a release command that no correction of the failing line would fix. */
 import { joinNames } from '../../model/format';
 import { howToRestart } from '../../model/apps/health';
 import { rule, search, type Rule } from './rule';

@@ -1,4 +1,4 @@
-/** What the app lacks in the cluster: a database, a Redis, values, tables or an allowed host name. A button can add most of these. */
+/** What the app lacks in the cluster: a database, a Redis, variables, tables or an allowed host name. A button can add most of these. */
 import { APP_FILE } from '../../model/apps/appFile';
 import { CMD, ENTRYPOINT } from '../../model/apps/appSettings';
 import { DATABASE_VARIABLE } from '../../model/data/database';

@@ -1,4 +1,4 @@
-/** Which values a Dockerfile asks for. */
+/** Which variables a Dockerfile asks for. */
 import path from 'node:path';
 import { isPublicName, ALL_PUBLIC, type ValueUse } from '../../model/apps/buildValues';
 import { mountOf, unquoted, wordsOf, type Instruction } from './parse';

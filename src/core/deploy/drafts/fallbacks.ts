@@ -1,7 +1,7 @@
 /** Only a build can show that some projects need more than the usual Dockerfile, so a draft comes with others to fall back on. */
 
 export interface Fallback {
-  /** Matches the output of a failed build that this Dockerfile may mend. */
+  /** Matches the output of a failed build that this Dockerfile may fix. */
   readonly sign: RegExp;
   /** What has failed and what changes, for the user. */
   readonly reason: string;

@@ -18,7 +18,7 @@ export interface Question {
   readonly id: string;
   readonly title: string;
   readonly answers: readonly { readonly label: string; readonly detail: string }[];
-  /** What a program is told instead. */
+  /** What an API caller is told instead. */
   readonly warning?: string;
 }
 
@@ -32,7 +32,7 @@ export interface Decisions {
   readonly takenNames?: ReadonlySet<string> | undefined;
 }
 
-/** A value from a file such as `.env` that a deploy with the drafted file would not offer by itself. It is sent only if the user chooses that. */
+/** A variable from a file such as `.env` that a deploy with the drafted file would not offer by itself. It is sent only if the user chooses that. */
 export interface EnvValue {
   readonly name: string;
   /** With references. */
@@ -42,10 +42,10 @@ export interface EnvValue {
 
 /** One app of the drafted file, with what the file does not show. */
 export interface AppDraft extends DraftedApp {
-  /** The values that the file only asks for, because a fresh clone does not show them. */
+  /** The variables that the file only asks for, because a fresh clone does not show them. */
   readonly withheld: ReadonlyMap<string, string>;
   readonly envValues: readonly EnvValue[];
-  /** The names of all values that it gets from such files on the developer's computer. */
+  /** The names of all variables that it gets from such files on the developer's computer. */
   readonly envNames: ReadonlySet<string>;
   /** Its `uploads` takes the place of a volume that this file names. */
   readonly volumeSource: string | undefined;
@@ -67,7 +67,7 @@ export interface FolderDraft {
   readonly dockerfiles: ReadonlyMap<string, WrittenDraft>;
   /** What the cluster can't run, or can't keep when nodes fail. */
   readonly refusals: readonly Note[];
-  /** What won't work either, but does not stop a program. */
+  /** What won't work either, but does not stop an API caller. */
   readonly warnings: readonly Note[];
   readonly leftOut: readonly Note[];
   /** An answer may raise further ones. */

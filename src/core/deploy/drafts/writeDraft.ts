@@ -41,7 +41,7 @@ export interface WrittenDraft {
 }
 
 /**
- * After a build of the draft has failed with these lines, writes the Dockerfile that may mend that, and resolves with the reason.
+ * After a build of the draft has failed with these lines, writes the Dockerfile that may fix that, and resolves with the reason.
  * Undefined: there is none, or the user has changed the file.
  */
 export async function writeFallback(

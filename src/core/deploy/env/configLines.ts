@@ -104,7 +104,7 @@ function readLine(
   return problem === undefined ? { value, problem } : refuse(`: ${problem}`);
 }
 
-/** The last line of each name. `earlier` are the values of the files that this one overrides, to which it may refer. */
+/** The last line of each name. `earlier` are the variables of the files that this one overrides, to which it may refer. */
 export function readConfigLines(
   rules: ValueRules,
   text: string,
@@ -144,7 +144,7 @@ export const readConfigFile = (
 
 export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
 
-/** All values of the text, or the first problem. */
+/** All variables of the text, or the first problem. */
 export function parseConfigLines(rules: ValueRules, text: string): ParsedConfig {
   const read = readConfigLines(rules, text);
   if ('problem' in read) return read;

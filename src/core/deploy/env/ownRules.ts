@@ -1,4 +1,4 @@
-/** Which values of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
+/** Which variables of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
 import path from 'node:path';
 import { showsSecret } from '../../hiding/showsSecret';
 import { isPublicName } from '../../model/apps/buildValues';
@@ -41,7 +41,7 @@ export const choosesDevelopment = (name: string, text: string): boolean =>
   (MODE.test(name) && /^(?:local|dev|develop|development|debug)$/i.test(text)) ||
   (DEBUG.test(name) && /^(?:1|true|on|yes)$/i.test(text));
 
-/** It is never sent. A value such as `PAYMENTS_ENV=development` is, because the app might use the real service without it. */
+/** It is never sent. A variable such as `PAYMENTS_ENV=development` is, because the app might use the real service without it. */
 export function isDebugSwitch(name: string, text: string): boolean {
   if (name === 'DJANGO_SETTINGS_MODULE') return /\.(?:local|dev|development|debug|test)$/.test(text);
   if (OWN_MODE.test(name)) return text === 'test' || choosesDevelopment(name, text);
@@ -54,15 +54,15 @@ export const choosesProduction = (name: string, text: string): boolean =>
   (MODE.test(name) && /^(?:prod|production|release)$/i.test(text)) || (DEBUG.test(name) && /^(?:0|false)$/i.test(text));
 
 /**
- * The user chooses one of `ENV_FILES`, which stands for it and those that it overrides. A public value always comes from the file that
- * wins in the build, because the app's own value would outrank that one.
+ * The user chooses one of `ENV_FILES`, which stands for it and those that it overrides. A public variable always comes from the file that
+ * wins in the build, because the app's override would outrank that one.
  */
 export const isReadWith = (chosen: string | undefined, name: string, source: string): boolean =>
   chosen === undefined ||
   isPublicName(name) ||
   ENV_FILES.indexOf(path.posix.basename(source)) <= ENV_FILES.indexOf(chosen);
 
-/** The name of a value, and the path of its file. */
+/** The name of a variable, and the path of its file. */
 type Sourced = readonly [name: string, source: string];
 
 /** Of the choices for all `ENV_FILES`, those that add something to the one before. */

@@ -1,4 +1,4 @@
-/** Reads the values of a file such as `.env`. */
+/** Reads the variables of a file such as `.env`. */
 import { invalidInput } from '../../model/errors';
 import { parseEnvFile, PLAIN_DOLLAR } from '../../parse/envFile';
 import { interpolate, UNSET, type Variables } from './interpolate';

@@ -1,4 +1,4 @@
-/** Until version 0.9.0, a build got the .env files that git ignores. An app that still runs such an image must not lose their values silently. */
+/** Until version 0.9.0, a build got the .env files that git ignores. An app that still runs such an image must not lose their variables silently. */
 import path from 'node:path';
 import { isPublicName } from '../../model/apps/buildValues';
 import { invalidInput } from '../../model/errors';
@@ -70,7 +70,7 @@ async function readOffer(
   return { files, names, unfit: [...unfit].filter((name) => !names.includes(name)), problem: problems[0], choices };
 }
 
-/** Resolves with the values to store with the release. @throws ClusterError invalidInput if they are still undecided */
+/** Resolves with the variables to store with the release. @throws ClusterError invalidInput if they are still undecided */
 export async function keepValuesOfImage(
   deploy: Deploy,
   rules: ValueRules,

@@ -1,4 +1,4 @@
-/** New code may rely on a door that its file has closed, so it must not go live while that door is open. It does no I/O. */
+/** New code may rely on an access restriction in its file, so it must not go live until that restriction is applied. It does no I/O. */
 import { APP_FILE } from '../../model/apps/appFile';
 import { refuse } from '../../model/apps/appRules';
 import type { AppSettings } from '../../model/apps/appSettings';
@@ -18,7 +18,7 @@ export interface UnappliedApp {
 export const isInFrontOf = ({ isPrivate, paths }: AppSettings, target: string): boolean =>
   !isPrivate && paths.some(({ app }) => app === target);
 
-/** The changes of these apps that would close a door of `target`, or one in front of it. */
+/** The changes of these apps that would restrict access to `target`, or to an app in front of it. */
 export const describeUnappliedRestrictions = (
   target: string,
   named: readonly NamedApp[],
@@ -36,7 +36,11 @@ export const describeUnappliedRestrictions = (
     );
 
 /** For a deploy of only one app of a site. @throws ClusterError invalidInput */
-export function refuseUnappliedRestrictions(target: string, named: readonly NamedApp[], unapplied: readonly UnappliedApp[]): void {
+export function refuseUnappliedRestrictions(
+  target: string,
+  named: readonly NamedApp[],
+  unapplied: readonly UnappliedApp[],
+): void {
   const restrictions = describeUnappliedRestrictions(target, named, unapplied);
   if (restrictions.length === 0) return;
   refuse(

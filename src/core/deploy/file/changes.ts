@@ -63,10 +63,10 @@ export interface Decided {
   readonly postponed: readonly Difference[];
 }
 
-/** Of the lines that are gone, a record remembers this many values, and this many others. */
+/** Of the lines that are gone, a record remembers this many variables, and this many others. */
 const REMEMBERED = { values: FILE_LIMITS.values, others: 100 } as const;
 
-/** `fields` are those of the new record, and `added` has the values that this deploy sets. */
+/** `fields` are those of the new record, and `added` has the variables that this deploy sets. */
 function filledOf(
   { fillIn }: FileSide,
   live: LiveApp,
@@ -75,7 +75,7 @@ function filledOf(
   added: Fields,
 ): Fields {
   const old = filledHashes(live);
-  // A value that has left with its line is forgotten, so it returns with that line.
+  // A variable that has left with its line is forgotten, so it returns with that line.
   const gone = Object.entries(old).filter(([id]) => !(id in fields) && !applied.some((each) => each.id === id));
   const current = fieldsOfKind(fields, 'value').map(([name, text]) => {
     const id = fieldId('value', name);
@@ -105,7 +105,7 @@ function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, {
       if (fields[id] === recorded) continue;
       former.delete(id);
       const isApplied = applied.some((each) => each.id === id);
-      // For any other value, its hash tells whether the line returns unchanged.
+      // For any other variable, its hash tells whether the line returns unchanged.
       if (kind === 'value' && (isApplied || !refersToAddress(recorded ?? ''))) continue;
       const isGone = !(id in fields) || (kind === 'count' && lacksCount(declared, name));
       const isReset = kind in WITHOUT_LINE && isApplied;

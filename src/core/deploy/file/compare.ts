@@ -38,15 +38,15 @@ export interface Difference {
   readonly live: string | undefined;
   /** The app has `live` from the recorded file, so it is no secret. */
   readonly isLiveRecorded: boolean;
-  /** For a value: the file has it generated now. */
+  /** For a variable: the file has it generated now. */
   readonly isGenerated: boolean;
   /** For a store: the app has a value of its own under the name that the store's address would get. */
   readonly hasOwnAddress: boolean;
-  /** For a value: the reference to the database whose address the cluster sets under this name. */
+  /** For a variable: the reference to the database whose address the cluster sets under this name. */
   readonly provided: string | undefined;
 }
 
-/** What the app returns to when the line of such a field is removed. A plain value leaves with its line too, and all else stays. */
+/** What the app returns to when the line of such a field is removed. A plain variable leaves with its line too, and all else stays. */
 export const WITHOUT_LINE: Partial<Record<FieldKind, string | undefined>> = {
   path: undefined,
   command: undefined,
@@ -96,7 +96,7 @@ function judgeRemoved(sides: Sides, app: LiveApp, declared: Fields): Verdict | u
   const isStillDeclared = fieldId('value', name) in declared || fieldId('secret', name) in declared;
   if (live === undefined || (isStillDeclared && (kind === 'value' || kind === 'secret'))) return undefined;
   if (kind === 'public') return live === 'false' ? 'left' : undefined;
-  // The line could not bring back a domain that Update Values has put in.
+  // The line could not bring back a domain that Update Variables has put in.
   if (kind === 'value' && isLiveRecorded && isPlainValueOfFile(app, name, live)) return 'change';
   return NAMED_IF_LEFT.includes(kind) ? 'left' : undefined;
 }

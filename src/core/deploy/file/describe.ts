@@ -97,7 +97,7 @@ export function describeLeft(app: string, difference: Difference, strandsData: b
   return `${APP_FILE} no longer has ${thing}, but ${app} keeps it.${strandsData ? '' : ` To remove it, run ${command}.`}`;
 }
 
-/** For the differences that a push or a program has not applied. */
+/** For the differences that a push or an API caller has not applied. */
 export function describePostponed(app: string, differences: readonly Difference[]): string[] {
   const kept = differences.filter(({ verdict }) => verdict === 'conflict');
   const values = kept.filter(({ kind }) => kind === 'value' || kind === 'secret');

@@ -1,4 +1,4 @@
-/** What a program or a coding agent is told of a deis.jsonc. */
+/** What an API caller or a coding agent is told of a deis.jsonc. */
 import { DATABASE_NODE_MB } from '../../defaults/database';
 import { APP_FILE } from '../../model/apps/appFile';
 import { joinNames } from '../../model/format';
@@ -14,7 +14,7 @@ const refusalsOf = ({ changes }: FileProposal): string[] =>
         `Only a user can agree to this change of ${app}: ${text}. Correct ${APP_FILE}, or run Deploy This Folder in VS Code.`,
     );
 
-/** Whole sentences. With any, a program's deploy is refused. */
+/** Whole sentences. With any, an API caller's deploy is refused. */
 export function obstaclesForApiCaller(proposal: FileProposal): string[] {
   const missing = missingOf(proposal).map(({ app, name }) => (app === proposal.app ? name : `${name} of ${app}`));
   const advice = 'Set them, after creating the app if it is new, or run Deploy This Folder in VS Code.';
@@ -29,7 +29,7 @@ export function obstaclesForApiCaller(proposal: FileProposal): string[] {
 export const nodeMbOf = ({ stores }: FileProposal): number | undefined =>
   stores.some(({ kind }) => kind === 'database') ? DATABASE_NODE_MB : undefined;
 
-/** A value that the file generates is asked for if the app may have data. */
+/** A variable that the file generates is asked for if the app may have data. */
 function textOf({ secrets }: FileProposal, { app, kind, text, difference }: ProposedChange): string {
   const isAsked = secrets.some((each) => each.canGenerate && each.app === app && each.name === difference?.name);
   return kind === 'secret' && isAsked
@@ -37,7 +37,7 @@ function textOf({ secrets }: FileProposal, { app, kind, text, difference }: Prop
     : text;
 }
 
-/** In the form of a plan. Its lines are the changes, of which a program gets the chosen ones. */
+/** In the form of a plan. Its lines are the changes, of which an API caller gets the chosen ones. */
 export const describeFileForApiCaller = (
   proposal: FileProposal,
   apps: readonly string[],

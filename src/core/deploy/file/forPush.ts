@@ -55,7 +55,7 @@ function refuseNeeds(pushed: Pushed, differences: readonly Difference[]): void {
   );
 }
 
-/** @throws ClusterError invalidInput if the code would run without something that the file says it needs, or behind a door that the file has closed */
+/** @throws ClusterError invalidInput if the code would run without something that the file says it needs, or without an access restriction of the file */
 export function decidePush(pushed: Pushed) {
   const { declared: app, live } = pushed;
   const differences = compareApp(pushed, live);

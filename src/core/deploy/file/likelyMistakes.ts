@@ -1,4 +1,4 @@
-/** What is valid, but probably not meant. The window asks about it, and programs and pushes get a warning. */
+/** What is valid, but probably not meant. The editor asks about it, and API callers and pushes get a warning. */
 import type { JSONPath } from 'jsonc-parser';
 import { APP_FILE } from '../../model/apps/appFile';
 import { distance } from '../../model/nearest';

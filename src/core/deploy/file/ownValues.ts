@@ -1,4 +1,4 @@
-/** The values of the .env files that a deploy with the file offers to send. */
+/** The variables of the .env files that a deploy with the file offers to send. */
 import path from 'node:path';
 import { APP_LIMITS } from '../../defaults/apps';
 import type { NamedValue } from '../../hiding/hideValues';
@@ -77,7 +77,7 @@ function awaitsGenerated({ declared: { env = {} }, live }: Receiver, name: strin
   return !live.isReleased && typeof value === 'object' && value.generate !== undefined;
 }
 
-/** The values of the example files, also of one with a mistake. */
+/** The variables of the example files, also of one with a mistake. */
 async function readExamples(folders: FolderReader, top: string, places: readonly string[], warn: Warn) {
   const values: NamedValue[] = [];
   for (const place of places)
@@ -116,7 +116,7 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
         !isOnlyExample(name, value, example) &&
         replacesGenerated(name, value);
       if (Object.hasOwn(live.config, name) || !(isAsked || isOwnKey || isFree(receiver, name))) continue;
-      // The build reads these files by itself, and a value of the app would outrank their later edits.
+      // The build reads these files by itself, and a variable of the app would outrank their later edits.
       const isOfBuild =
         isStatic && isPublicName(name) && asPlace(path.posix.dirname(source)) === build?.place && !isAsked;
       const withheld = isOnlyExample(name, value, example)
@@ -160,7 +160,7 @@ export async function offerOwnValues(
   );
 }
 
-/** Gives each value of a draft the problem of the line that it comes from. */
+/** Gives each variable of a draft the problem of the line that it comes from. */
 export async function withProblems(
   folders: FolderReader,
   top: string,

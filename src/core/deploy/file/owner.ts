@@ -21,7 +21,7 @@ function filledHash({ record, config }: Values, name: string): string | undefine
   return hashOf(fits ? live : text);
 }
 
-/** Whether someone has set, changed or removed the value in the cluster. */
+/** Whether someone has set, changed or removed the variable in the cluster. */
 export function isOverridden(app: Values, name: string): boolean {
   const live = liveValue(app.config, name);
   return filledHash(app, name) !== (live === undefined ? undefined : hashOf(live));

@@ -12,9 +12,9 @@ export interface ProposedChange {
   /** `app` is a new app or another build, and `takeOver` the use of an app that does not belong to this folder. */
   readonly kind: FieldKind | 'app' | 'takeOver' | 'dockerfile';
   readonly text: string;
-  /** A program is refused, because the change would cost an app its data or its code, or because a door would stay open without it. */
+  /** An API caller is refused, because the change would cost an app its data or its code, or because it restricts access. */
   readonly isRefused?: boolean;
-  /** A program goes on without it. */
+  /** An API caller goes on without it. */
   readonly needsUser?: boolean;
   readonly difference?: Difference;
 }

@@ -1,4 +1,4 @@
-/** A value of the file may refer to one of its apps, as in `${{api.url}}`. The nodes resolve the references to stores. */
+/** A variable of the file may refer to one of its apps, as in `${{api.url}}`. The nodes resolve the references to stores. */
 import { internalAddress, internalHost, localHost } from '../../model/cluster/names';
 
 export const APP_FIELDS = ['url', 'host', 'socketUrl', 'internalUrl', 'internalHost', 'localHost'] as const;

@@ -1,4 +1,4 @@
-/** The changes of a file that only a user in the window may agree to. */
+/** The changes of a file that only a user in the editor may agree to. */
 import { fieldId } from '../../model/apps/appFile';
 import { addressIn } from '../../model/data/dataValues';
 import type { Difference } from './compare';
@@ -31,7 +31,7 @@ export const startsWebByDefault = (
   lacksCount(declared, 'web') &&
   (!settings.isPrivate || isBehindPath);
 
-/** The stores that a value refers to, each marked if the value also has its server from there. */
+/** The stores that a variable refers to, each marked if the variable also has its server from there. */
 const storesIn = (text: string): string =>
   [
     ...new Set(

@@ -1,4 +1,4 @@
-/** How a program or a coding agent answers: with what its arguments say, with what changes least, or with a refusal. */
+/** How an API caller or a coding agent answers: with what its arguments say, with what changes least, or with a refusal. */
 import type { DatabaseOperations } from '../../database/databaseOperations';
 import { invalidInput } from '../../model/errors';
 import { describeExistingFiles } from '../../model/data/folders';
@@ -19,7 +19,7 @@ const describeKeptData = ({ cluster, app }: AppInCluster): string =>
 
 const refuseKeptData = (where: AppInCluster): Promise<never> => refusal(describeKeptData(where));
 
-/** A user would be asked about these later. A program is refused before anything is created, and its plan says so. */
+/** A user would be asked about these later. An API caller is refused before anything is created, and its plan says so. */
 export async function findStoreRefusal(
   { databases, display }: { readonly databases: DatabaseOperations; readonly display: Pick<DeployDisplay, 'step'> },
   cluster: ClusterSnapshot | undefined,
@@ -60,7 +60,7 @@ function requireDeployable({ app, proposal, refusals }: ProposedDraft): FileProp
   return proposal;
 }
 
-/** What a user would see in the plan or be asked, before a program's first deploy goes on with the safe side. */
+/** What a user would see in the plan or be asked, before an API caller's first deploy goes on with the safe side. */
 export const warningsOfDraft = ({ draft, warnings }: Pick<ProposedDraft, 'draft' | 'warnings'>): string[] => [
   ...warnings.map(({ text }) => text),
   ...draft.leftOut.flatMap(({ text, isForApiCallers }) => (isForApiCallers === true ? `Left out: ${text}.` : [])),

@@ -28,7 +28,7 @@ async function fromFolder(flow: Flow, request: FolderRequest): Promise<Deploymen
   return (await codeOnly(flow, request, app)) ?? (await fromGuess(flow, request, app));
 }
 
-/** Says that a deis.jsonc was left out. Where it could apply, only a program needs that, because it sees no dialog. */
+/** Says that a deis.jsonc was left out. Where it could apply, only an API caller needs that, because it sees no dialog. */
 async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<Deployment> {
   const { cluster, source } = deployment.request;
   if (source.kind === 'image') return deployment;

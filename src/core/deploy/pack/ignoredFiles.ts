@@ -59,12 +59,12 @@ const isHandedOn = (stages: readonly Stage[], file: string): boolean =>
 interface Build {
   readonly packed: PackedFolder;
   readonly instructions: readonly Instruction[];
-  /** False: the platform passes no public values to an ARG. */
+  /** False: the platform passes no public variables to an ARG. */
   readonly getsArguments?: boolean;
 }
 
 /**
- * A build that has no ARG for the public values of a file reads them from the file itself. So it gets a file with only their lines, and
+ * A build that has no ARG for the public variables of a file reads them from the file itself. So it gets a file with only their lines, and
  * with those that they refer to. Undefined: it needs none.
  */
 function publicLinesOf(text: string, { instructions, getsArguments = true }: Build): string | undefined {

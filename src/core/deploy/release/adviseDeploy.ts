@@ -119,7 +119,7 @@ export async function adviseOnError(deploy: FailedDeploy, error: DeployFailure):
   return DeployFailure.from(error, message, { ...adviceOf(found), nextStep: found.nextStep });
 }
 
-/** For a release whose first page is an error. A cause that quotes the log is a warning, which a coding agent gets only as data. */
+/** For a release whose home page is an error. A cause that quotes the log is a warning, which a coding agent gets only as data. */
 export async function adviseOnAnswer(
   deploy: FailedDeploy,
   { release, warnings = [] }: Released,

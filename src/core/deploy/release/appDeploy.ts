@@ -29,13 +29,13 @@ import { readCommit } from './readCommit';
 export interface Deployed extends Released, Partial<Advice> {
   readonly app: string;
   readonly address: string;
-  /** False: the app's first page answers with 5xx, or did not answer within two minutes or until the user ended the wait. */
+  /** False: the app's home page answers with 5xx, or did not answer within two minutes or until the user ended the wait. */
   readonly isAnswering: boolean;
   /** The status of that page, if it is 5xx. */
   readonly errorStatus?: number;
   /** Whole sentences, if that page is 404 or leads to another address. */
   readonly firstPage?: string;
-  /** The app's health path, if that answers and its first page is 404. Links for the user end with it. */
+  /** The app's health path, if that answers and its home page is 404. Links for the user end with it. */
   readonly answersAt?: string;
   /** On this computer: where browsers should open the app, if that is not `address`. */
   readonly browserAddress?: string;

@@ -1,11 +1,11 @@
-/** What the window and git push say at the end of a deploy. */
+/** What the editor and git push say at the end of a deploy. */
 import { BROWSER_WILL_ASK } from '../../model/apps/https';
 import type { Rotation, Visit } from '../../ports/apps';
 
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;
 
-/** How long a node waits for an app's first page. */
+/** How long a node waits for an app's home page. */
 export const VISIT_SECONDS = 20;
 
 export const NO_CERTIFICATE =
@@ -27,7 +27,7 @@ export const warnOfSilence = ({ isSilent }: Visit): string[] =>
     : [];
 
 /**
- * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.
+ * What a visitor gets in place of a public app's home page. It is no warning, because an API or a redirect may be meant so.
  * `httpsAddress` is the app's, if it has one on this computer.
  */
 export function describeHomePage(visit: Visit, httpsAddress?: string): string | undefined {

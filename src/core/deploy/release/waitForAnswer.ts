@@ -17,7 +17,7 @@ const REQUEST_MS = 5_000;
 /** See `Deployer.visit`. A platform that has it ends a release only when its routers know the new processes. */
 type Visitor = () => Promise<Visit | undefined>;
 
-/** The last answer of the app's first page. A cancel ends the wait, but Destroy Cluster rejects. */
+/** The last answer of the app's home page. A cancel ends the wait, but Destroy Cluster rejects. */
 export async function waitForAnswer(run: Run, host: string, visit?: Visitor): Promise<Visit> {
   let status: number | undefined;
   let last: Visit = {};

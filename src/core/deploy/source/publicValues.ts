@@ -1,4 +1,4 @@
-/** The public values in a folder's .env files, which frameworks read for a production build. */
+/** The public variables in a folder's .env files, which frameworks read for a production build. */
 import { isPublicName } from '../../model/apps/buildValues';
 import { ClusterError, invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
@@ -7,7 +7,7 @@ import type { FolderReader } from '../../ports/programs';
 
 type Values = Readonly<Record<string, string>>;
 
-/** The public values of each .env file by its path, in the order in which they apply. Null: the folder lacks that file. */
+/** The public variables of each .env file by its path, in the order in which they apply. Null: the folder lacks that file. */
 export type PublicFiles = Readonly<Record<string, Values | null>>;
 
 /** A later file wins. */
@@ -56,7 +56,7 @@ export const joinPublicFiles = (files: PublicFiles): Values =>
   Object.fromEntries(Object.values(files).flatMap((values) => Object.entries(values ?? {})));
 
 /**
- * Fills in the references of the values from files, and adds the configuration's public values, which win. A value is left out if it
+ * Fills in the references of the variables from files, and adds the configuration's public variables, which win. A variable is left out if it
  * refers to a name that is not public or has no value, or if it grows beyond `maxLength`.
  */
 export function resolvePublicValues(fromFiles: Values, config: Values, maxLength: number): Values {

@@ -44,7 +44,7 @@ export interface FileRecord {
   readonly key: string;
   readonly fields: Fields;
   /**
-   * The hash of each value that the file has set, as it was filled in, also if its line is gone. Any other value is the app's own.
+   * The hash of each value that the file has set, as it was filled in, also if its line is gone. Any other value is an override.
    * A secret that the app has had gets a mark, and no hash.
    * Version 0.8.0 writes neither this nor `former`, and its agents drop both.
    */

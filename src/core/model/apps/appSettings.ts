@@ -7,13 +7,13 @@ export interface AppSettings {
   readonly memoryMb: number | null;
   /** `image` runs the image's HEALTHCHECK if it has one, `off` ignores it, and a path such as `/up` is requested instead. */
   readonly healthCheck: string;
-  /** The names of the configuration values that a build may read, beside those that are public by design. */
+  /** The names of the environment variables that a build may read, beside those that are public by design. */
   readonly buildValues: readonly string[];
   /** Every visitor stays with one process. */
   readonly stickySessions: boolean;
   /** A visitor does so once the app has set a cookie. An app is created with it, so those of earlier versions lack it. */
   readonly stickyOnCookie?: boolean;
-  /** On this computer, its links and the addresses in its values begin with `https://`. Only its first deploy sets it. */
+  /** On this computer, its links and the addresses in its variables begin with `https://`. Only its first deploy sets it. */
   readonly prefersHttps?: boolean;
   /** Whether routers compress text. */
   readonly compression: boolean;

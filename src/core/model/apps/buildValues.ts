@@ -1,6 +1,6 @@
-/** Which values of an app may reach its build. */
+/** Which variables of an app may reach its build. */
 
-/** Frameworks copy the values with these prefixes into the page, where every visitor can read them. */
+/** Frameworks copy the variables with these prefixes into the page, where every visitor can read them. */
 const PUBLIC_PREFIX =
   /^(?:VITE|GATSBY|STORYBOOK|PUBLIC|(?:NEXT|NUXT|EXPO)_PUBLIC|(?:REACT|VUE|NG|PREACT)_APP)_(?=\w+$)/;
 
@@ -24,7 +24,7 @@ export const BUILD_HEAP = 'DEIS_BUILD_HEAP_MB';
 export const mayReachBuild = (name: string, listed: readonly string[]): boolean =>
   isPublicName(name) || listed.includes(name);
 
-/** A place where a Dockerfile takes a value. */
+/** A place where a Dockerfile takes a variable. */
 export interface ValueUse {
   readonly name: string;
   readonly line: number;

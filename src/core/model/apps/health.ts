@@ -23,6 +23,6 @@ export interface AppIncident {
 export const describeIncident = (kind: string): string =>
   Object.hasOwn(INCIDENT_WORDS, kind) ? INCIDENT_WORDS[kind as IncidentKind] : kind;
 
-/** The window has no command for a restart. */
+/** The editor has no command for a restart. */
 export const howToRestart = (app: string): string =>
   `run "deis ps:restart -a ${app}" in a terminal, or scale the app to 0 and back`;

@@ -59,7 +59,7 @@ export const secureHostsOf = (apps: readonly { readonly certificates?: readonly 
 /** The scheme and the host of an address without a port or a login. */
 const ORIGIN = /\b(http|ws)s?:\/\/([\w.-]+)(?![\w.:@-])/g;
 
-/** The values that lead to one of these names without TLS, as they should be. A list that has both forms is meant that way. */
+/** The variables that lead to one of these names without TLS, as they should be. A list that has both forms is meant that way. */
 export function findPlainValues(
   values: Readonly<Record<string, string>>,
   secureHosts: readonly string[],

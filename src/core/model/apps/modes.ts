@@ -78,7 +78,7 @@ export function describeWork({ areJobsOff, maintenance }: AppModes): string {
 export const describeMaintenance = ({ maintenance }: AppModes): string =>
   maintenance === undefined ? 'off' : `on since ${formatUtc(maintenance.since)}`;
 
-/** As programs and the terminal's JSON have them. */
+/** As API callers and the terminal's JSON have them. */
 export const modesForApiCallers = (modes: AppModes = {}) => ({
   password: modes.password !== undefined,
   openPaths: modes.password?.open ?? [],

@@ -68,7 +68,7 @@ export function hasAbility({ software }: { readonly software: AbilityFields }, a
 export const missingAbility = (platform: { readonly title: string }, ability: Ability): ClusterError =>
   invalidInput(`${platform.title} ${DECLARATIONS[ability].refusal}`);
 
-/** Menus hide what a platform lacks, but programs may still ask for it. @throws ClusterError invalidInput */
+/** Menus hide what a platform lacks, but API callers may still ask for it. @throws ClusterError invalidInput */
 export function required<P extends WithAbilities, A extends Ability>(platform: P, ability: A): NonNullable<P[A]> {
   const member = platform[ability];
   if (member === undefined) throw missingAbility(platform, ability);

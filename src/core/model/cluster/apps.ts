@@ -35,7 +35,7 @@ export interface App {
   readonly internalName?: string;
   /** For those of its names that can have one. */
   readonly certificates?: readonly Certificate[];
-  /** The names of its values that have `http://` before a name with a certificate. Only the watch of the apps fills it in. */
+  /** The names of its variables that have `http://` before a name with a certificate. Only the watch of the apps fills it in. */
   readonly plainValues?: readonly string[];
   /** Names what the app has in place of what its deis.jsonc says. */
   readonly differsFromFile?: readonly string[];
@@ -72,7 +72,7 @@ export interface AppRelease {
   readonly by?: string;
 }
 
-/** A null removes the value. */
+/** A null removes the variable. */
 export type ConfigChanges = Readonly<Record<string, string | null>>;
 
 /** For `AppDetails`, which leave the list out if no variable is empty. */

@@ -6,7 +6,7 @@ import type { ProviderName } from '../machines/providers';
 export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];
 
-/** Clusters and programs of earlier versions name no platform. */
+/** Clusters and API callers of earlier versions name no platform. */
 export const platformNameOf = ({ platform }: { readonly platform?: PlatformName }): PlatformName => platform ?? 'deis';
 
 /** How the members find each other: with the guide's discovery URL, or from addresses that are written over SSH after the creation. */

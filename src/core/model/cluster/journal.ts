@@ -90,7 +90,7 @@ const step = v.object({
 export const journalSchema = v.object({
   version: v.literal(1),
   id: v.string(),
-  /** Absent for clusters of earlier versions, which users and programs know by their id. */
+  /** Absent for clusters of earlier versions, which users and API callers know by their id. */
   name: v.optional(v.string()),
   spec,
   /** Milliseconds since the epoch, by the provider's clock. */

@@ -57,7 +57,7 @@ export const localHost = (app: string): string => `${app}.${LOCAL_DOMAIN}`;
 
 /**
  * Browsers take each name directly below localhost for a site of its own, and block cookies between sites. So on this computer, the
- * API `shop-api` of the pages `shop` is also at `api.shop.localhost`.
+ * API `shop-api` of the front end `shop` is also at `api.shop.localhost`.
  */
 export const siteHost = (app: string, pages: string): string =>
   `${app.startsWith(`${pages}-`) ? app.slice(pages.length + 1) : app}.${pages}.${LOCAL_DOMAIN}`;

@@ -15,7 +15,7 @@ interface PublicNode extends Omit<NodeSnapshot, 'instanceId' | 'vote' | 'notIn'>
 }
 
 export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot): PublicSnapshot {
-  delete cluster.overload; // Programs learn of an overload from `summary`.
+  delete cluster.overload; // API callers learn of an overload from `summary`.
   delete cluster.guideSteps;
   delete cluster.stoppedUnit;
   delete cluster.partlyDeleted;

@@ -12,7 +12,7 @@ import type { ProductionStatus } from './production';
 import type { ProviderName } from '../machines/providers';
 import type { AlertStatus } from './alerts';
 
-/** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */
+/** Everything that the tree shows, as plain JSON. API callers get it through `toPublicSnapshot`. */
 export type ClusterState =
   | 'creating'
   | 'setupStopped'

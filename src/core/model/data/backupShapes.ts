@@ -1,4 +1,4 @@
-/** The shapes of backups, which the protocol checks. The window imports only their types. Times are in milliseconds since the epoch. */
+/** The shapes of backups, which the protocol checks. The UI imports only their types. Times are in milliseconds since the epoch. */
 import * as v from 'valibot';
 
 export const Bucket = v.object({

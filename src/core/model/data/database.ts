@@ -15,7 +15,7 @@ export const URL_SCHEMES = ['postgresql', 'postgres'] as const;
 export type UrlScheme = (typeof URL_SCHEMES)[number];
 
 export interface AppDatabase {
-  /** The database's id: the name of its app, or `APP.NAME` for a further database. */
+  /** The database's id: the name of its app, or `APP.NAME` for an additional database. */
   readonly app: string;
   /** `unfinished`: Add Database has stopped before the app got the address. `kept`: its app was destroyed. */
   readonly state: 'attached' | 'unfinished' | 'kept';

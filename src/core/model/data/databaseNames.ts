@@ -1,4 +1,4 @@
-/** An app's own database has the app's name as its id, and the empty name. A further one has the id `APP.NAME`, such as `shop.cache`. */
+/** An app's own database has the app's name as its id, and the empty name. An additional one has the id `APP.NAME`, such as `shop.cache`. */
 import { MAX_FURTHER_DATABASES } from '../../defaults/database';
 import { lengthProblem, quoted } from '../nameRules';
 
@@ -9,7 +9,7 @@ export const databaseIdOf = (app: string, name: string): string => (name === '' 
 export const appOfDatabase = (id: string): string => id.replace(/\..*/s, '');
 export const furtherNameOf = (id: string): string => id.slice(appOfDatabase(id).length + 1);
 
-/** The variable in which the app gets the URL. Rails finds its further databases under these names. */
+/** The variable in which the app gets the URL. Rails finds its additional databases under these names. */
 export const variableOf = (name: string): string => `${name === '' ? '' : `${name.toUpperCase()}_`}DATABASE_URL`;
 
 export function furtherNameProblem(name: string): string | undefined {

@@ -52,7 +52,7 @@ export interface FoundCluster extends ClusterBackup {
 
 export const isRestorable = ({ state }: Pick<FoundApp, 'state'>): boolean => state !== 'restored' && state !== 'exists';
 
-/** The data of another app is taken over only if the user or the program names the app. */
+/** The data of another app is taken over only if the user or the API caller names the app. */
 export const isChosenAtFirst = (app: FoundApp): boolean =>
   isRestorable(app) && (app.state !== 'new' || app.inherits !== 'foreign');
 
@@ -61,7 +61,7 @@ export interface RestoredApp {
   /** `skipped`: nothing was changed, and the notes say why. `unfinished`: the notes have the cause, and the same command goes on with it. */
   readonly outcome: 'restored' | 'skipped' | 'unfinished';
   readonly hasReleaseCommandFailed?: true;
-  /** The HTTP status of its first page, if this restore has started web processes and they have answered. */
+  /** The HTTP status of its home page, if this restore has started web processes and they have answered. */
   readonly status?: number | undefined;
   readonly notes: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** The error of a deploy, and of any other change whose release fails. Programs read its fields, so they keep their names. */
+/** The error of a deploy, and of any other change whose release fails. API callers read its fields, so they keep their names. */
 import { ClusterError, isCancelled, type ErrorFacts } from '../errors';
 
 /** What a button can do before it deploys again. */
@@ -29,7 +29,7 @@ export interface DockerfileProblem {
 type Details = Partial<Omit<DeployFailure, keyof ClusterError | 'isDeployFailure'>>;
 
 export class DeployFailure extends ClusterError {
-  /** `instanceof` can't tell: the window and the engine are two bundles, each with its own copy of this class. */
+  /** `instanceof` can't tell: the UI and the engine are two bundles, each with its own copy of this class. */
   readonly isDeployFailure = true;
   /** Undefined: the cluster or the connection has failed, and not the app. */
   readonly step: 'build' | 'releaseCommand' | 'start' | undefined;

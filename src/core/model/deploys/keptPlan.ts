@@ -14,7 +14,7 @@ export interface PlannedApp {
   readonly guessedWorker?: string | undefined;
   /** By process type, for the workers that need longer than usual. */
   readonly stopSeconds: Record<string, number>;
-  /** The names of the values into which the plan puts a host or an address. */
+  /** The names of the variables into which the plan puts a host or an address. */
   readonly addresses: string[];
 }
 

@@ -53,7 +53,7 @@ export interface ReleaseOptions {
 }
 
 export interface ConfigOptions extends ReleaseOptions {
-  /** The extension has only put new addresses into the values, so those of a deis.jsonc don't become the app's own. */
+  /** The extension has only put new addresses into the variables, so those of a deis.jsonc don't become overrides. */
   readonly isAddressUpdate?: boolean;
 }
 

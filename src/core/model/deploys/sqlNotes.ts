@@ -1,4 +1,4 @@
-/** What the window and the agent say about a SQL file that does not simply run. */
+/** What the editor and the agent say about a SQL file that does not simply run. */
 import { APP_FILE } from '../apps/appFile';
 import { joinNames } from '../format';
 import type { SqlDoubt, SqlNote } from './tables';

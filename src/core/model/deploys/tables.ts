@@ -64,13 +64,13 @@ export interface SqlEffect {
   readonly statement: string;
 }
 
-/** What the window asks about. */
+/** What the editor asks about. */
 export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
   /** All files that have not run, in the order in which they would. */
   readonly files: string[];
   /** The files that the first button runs. */
   readonly added: string[];
-  /** The files that an order applies. */
+  /** The files that the option `sql` applies. */
   readonly steps: string[];
   /** The first of those that only a user can run. */
   readonly held: { readonly file: string; readonly reason: string } | undefined;
@@ -92,11 +92,11 @@ export interface SqlAnswer {
   readonly dismiss: string[];
   /** The open files that she has seen. They don't stop this release. */
   readonly without?: string[] | undefined;
-  /** Why an order to apply the steps runs none. */
+  /** Why a request to apply the steps runs none. */
   readonly held?: SqlOffer['held'];
 }
 
-/** What a push or a program wants done with new steps. */
+/** What a push or an API caller wants done with new steps. */
 export const SQL_CHOICES = ['apply', 'skip'] as const;
 export type SqlChoice = (typeof SQL_CHOICES)[number];
 

@@ -1,8 +1,8 @@
-/** What core and the window know about a provider without opening it. Each provider's folder has a `descriptor.ts`. */
+/** What core and the UI know about a provider without opening it. Each provider's folder has a `descriptor.ts`. */
 export interface ProviderDescriptor {
   /** As the user chooses it: "This computer". */
   readonly title: string;
-  /** Selects the window's questions and rows. Core must ask for a fact or a part instead. */
+  /** Selects the UI's questions and rows. Core must ask for a fact or a part instead. */
   readonly providerKind: 'cloud' | 'simulation' | 'containers' | 'servers';
   readonly facts: readonly ProviderFact[];
   readonly words: ProviderWords;

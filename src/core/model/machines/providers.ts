@@ -25,7 +25,7 @@ export function descriptorOf({ provider }: AtProvider): ProviderDescriptor {
   return descriptors[provider];
 }
 
-/** The mark lets the window's bundle leave out the facts that it does not ask for. @__NO_SIDE_EFFECTS__ */
+/** The mark lets the UI's bundle leave out the facts that it does not ask for. @__NO_SIDE_EFFECTS__ */
 const has =
   (fact: ProviderFact) =>
   (at: AtProvider): boolean =>
@@ -54,7 +54,7 @@ export const hasScaledTime = has('scaledTime');
 export const startsOnDemand = has('startsOnDemand');
 export const hasControlPanel = (at: AtProvider): boolean => descriptorOf(at).controlPanel !== undefined;
 
-// These three are for the window and the platforms. A test keeps core from using them.
+// These three are for the UI and the platforms. A test keeps core from using them.
 export const isSimulated = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'simulation';
 export const isOnComputer = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'containers';
 export const isOnServers = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'servers';

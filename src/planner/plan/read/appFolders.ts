@@ -1,4 +1,4 @@
-/** Finds the folders that may be the pages or the API of a site. */
+/** Finds the folders that may be the front end or the API of a site. */
 import path from 'node:path';
 import { ClusterError } from '../../../core/model/errors';
 import type { FolderReader } from '../../../core/ports/programs';
@@ -19,7 +19,7 @@ export interface AppFolder {
   readonly isStatic: boolean;
   readonly routes: Routes;
   readonly context: Context;
-  /** It is read only for static pages in a subfolder. */
+  /** It is read only for static front ends in a subfolder. */
   readonly alternative: Alternative | undefined;
 }
 
@@ -53,7 +53,7 @@ function hasApp(folder: string, names: readonly string[], atTop: readonly string
   );
 }
 
-/** Plain pages and servers in other languages have none of the files by which `readSubfolders` goes. */
+/** Plain front ends and servers in other languages have none of the files by which `readSubfolders` goes. */
 async function readFurtherFolders(folders: FolderReader, top: string, { paths }: Outline, known: readonly Subfolder[]) {
   const found: Subfolder[] = [];
   const possible = paths.filter((name) => isPlain(name) && !/\.[a-z]|node_modules|vendor/.test(name));
@@ -67,7 +67,7 @@ async function readFurtherFolders(folders: FolderReader, top: string, { paths }:
   return found;
 }
 
-/** Pages may depend on their API for its types, so a package with a start script is still an app. */
+/** A front end may depend on its API for its types, so a package with a start script is still an app. */
 function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): boolean {
   if (node === undefined || 'start' in node.manifest.scripts || node.pages.size > 0) return false;
   const isUsed = all.some((other) => other.node && node.manifest.name in packagesOf(other.node.manifest));
@@ -75,7 +75,7 @@ function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): 
   return (isUsed || isLibrary) && !/^apps\/|(?:server|backend)$/.test(name);
 }
 
-/** Pages at the top may have a start script for a server below them, whose packages no script installs. */
+/** A front end at the top may have a start script for a server below them, whose packages no script installs. */
 function startsOtherServer({ node, paths }: Outline): boolean {
   if (node === undefined || node.isWorkspace || node.pages.size === 0) return false;
   const { start = '', build = '', postinstall = '' } = node.manifest.scripts;

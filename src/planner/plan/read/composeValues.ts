@@ -31,7 +31,7 @@ export class ComposeValues {
     return this.#fillWith(textOf(value), this.own ?? this.#examples).replaceAll(UNSET, '');
   }
 
-  /** What a configuration value is without `.env`, with it, and with its example. */
+  /** What an environment variable is without `.env`, with it, and with its example. */
   variable(name: string, template: string, source: string): Variable {
     const plain = this.#fillWith(template, new Map());
     const withOwn = ifComplete(this.#fillWith(template, this.own ?? new Map()));

@@ -33,7 +33,7 @@ export interface Contents {
   readonly reads: readonly Read[];
   /** The .env files that .dockerignore lets into a build. */
   readonly sentEnvFiles: readonly string[];
-  /** Of those that git ignores, a build gets only the public values. */
+  /** Of those that git ignores, a build gets only the public variables. */
   readonly ignoredFiles?: readonly string[] | undefined;
   /** By path, the texts that its Dockerfile copies into the configuration of a web server. */
   readonly serverFiles?: ReadonlyMap<string, string> | undefined;

@@ -10,7 +10,7 @@ import { readContents, type Contents } from './contents';
 
 const isOwn = (file: string): boolean => !file.startsWith('../');
 
-/** Static pages reach no database, whatever a shared package lists. They get only its public values. */
+/** Static front ends reach no database, whatever a shared package lists. They get only its public variables. */
 const forBrowser = (code: Code): Code => ({
   ...code,
   files: code.files.filter(isOwn),

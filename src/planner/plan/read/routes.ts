@@ -16,9 +16,9 @@ export interface Routes {
   readonly browserCalls: Found;
   /** The paths that code for browsers appends to a base address, up to the route's name, such as `/api/notes`. */
   readonly browserCallsBehindBase: Found;
-  /** The pages write `/api` in their calls, so their base address has no path. */
+  /** The front end writes `/api` in its calls, so its base address has no path. */
   readonly spellsApiPrefix: boolean;
-  /** The routes of the pages themselves. */
+  /** The routes of the front end itself. */
   readonly pageRoutes: Found;
   /** The routes that a server has on its top level. */
   readonly topLevelRoutes: Found;
@@ -33,7 +33,7 @@ export interface Routes {
   readonly ownApi: string | undefined;
   /** The names without a dot that it calls, such as those of containers. */
   readonly calledHosts: Found;
-  /** The line with the address of an API that no value overrides. */
+  /** The line with the address of an API that no variable overrides. */
   readonly fixedAddress: { readonly host: string; readonly source: string } | undefined;
   /** The folder has more than is read. */
   readonly isIncomplete: boolean;
@@ -84,7 +84,7 @@ const TOP_LEVEL_ROUTE = pattern(
 const SERVED =
   /(?:static|sendFile|join|resolve|Path|Dir|DIR|embed|folder|directory)[^\n]{0,80}?["'/ ]((?:front-?end|client|web|ui)[\w-]{0,20})["'/]/g;
 const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
-/** A default does not count. The ports that are excepted are those of the pages themselves. */
+/** A default does not count. The ports that are excepted are those of the front end itself. */
 const LOCAL_ADDRESS = /(?<![|?]{2} ?)["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
 const AT_OTHER_HOST = /["'`]https:\/\/([\w-]{1,63}\.(?:onrender\.com|up\.railway\.app|herokuapp\.com|fly\.dev))\/api\b/;
 const PLAIN_HOST = /\bhttp:\/\/([a-z][\w-]{0,62})[:/]/g;

@@ -1,4 +1,4 @@
-/** What the files of a folder say about configuration values. */
+/** What the files of a folder say about environment variables. */
 import * as v from 'valibot';
 import { invalidInput } from '../../../core/model/errors';
 import type { Variables } from '../../../core/deploy/env/interpolate';
@@ -26,7 +26,7 @@ export interface Variable extends Read {
 export const ownVariables = (source: string, values: Variables): Variable[] =>
   [...values].map(([name, value]) => ({ name, source, own: { value, source } }));
 
-/** The comment above a line often says whether the value is required, and how to generate it. */
+/** The comment above a line often says whether the variable is required, and how to generate it. */
 export function exampleVariables(source: string, text: string): Variable[] {
   const comments = new Map<string, string>();
   let comment = '';

@@ -1,4 +1,4 @@
-/** Where a value has to point in the cluster: to the app itself, to another app, or to a store. */
+/** Where a variable has to point in the cluster: to the app itself, to another app, or to a store. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
 import { isPublicName } from '../../../core/model/apps/buildValues';
 import { findHost, hostIn, isLocal } from '../../../core/deploy/env/hosts';
@@ -29,7 +29,7 @@ export function listLike(
 function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundings): string | undefined {
   const kept = keptItemsOf(value);
   if (kept.includes('*')) return undefined;
-  // A request that a path sends to the API keeps the host of the pages.
+  // A request that a path sends to the API keeps the host of the front end.
   const apps = site?.api === app ? [app, site.frontEnd] : [app];
   return listLike(value, [
     ...kept,
@@ -44,7 +44,7 @@ function mayBeReplaced(value: Value): boolean {
   return !/^\/|^\w+:\/\/(?!localhost|127)/.test(value.fallback ?? '') && !value.sample.startsWith('/');
 }
 
-/** The address of an app, for a value that pointed to it on the user's computer, or that its framework needs. */
+/** The address of an app, for a variable that pointed to it on the user's computer, or that its framework needs. */
 export function findAddress(value: Value, around: Surroundings): string | undefined {
   const meaning = around.meanings.get(value.name);
   if (meaning === 'hosts') return listAllowedHosts(value, around);
@@ -79,7 +79,7 @@ function followsHost(name: string, { variables, hosts }: Surroundings): boolean 
   return family === name || name.endsWith('HOSTNAME') || /^(?:DB|DATABASE|POSTGRES|PG|SQL|REDIS|VALKEY)/i.test(name);
 }
 
-/** Undefined: the value is public, names a server outside, or is about none of the stores that the app gets. */
+/** Undefined: the variable is public, names a server outside, or is about none of the stores that the app gets. */
 export function findReference(value: Value, around: Surroundings): { store: Store; text: string } | undefined {
   const { name, written, sample } = value;
   if (isPublicName(name) || isRemote(name, written, around.hosts) || !followsHost(name, around)) return undefined;

@@ -1,4 +1,4 @@
-/** How the code of a front end uses the value that has the address of its API. */
+/** How the code of a front end uses the variable that has the address of its API. */
 import type { Code } from '../../../core/deploy/project/facts/code';
 
 type Texts = Code['texts'];
@@ -15,7 +15,7 @@ const CALL =
 const isOfTool = (file: string): boolean =>
   /(?:^|\/)(?:vite|next|nuxt|astro|vue|webpack)\.config\.\w+$|setupProxy/.test(file);
 
-/** The lines that have the value or a constant that is made from it, and a pattern for those names. */
+/** The lines that have the variable or a constant that is made from it, and a pattern for those names. */
 function findUses(name: string, texts: Texts) {
   const all = [...texts].flatMap(([file, text]) => (isOfTool(file) ? [] : text.replaceAll(/=\n/g, '=').split('\n')));
   const lines = all.filter((line) => line.length <= MAX_LINE);
@@ -44,11 +44,11 @@ export function isPartOfAddress(name: string, texts: Texts): boolean {
   return lines.some((line) => part.test(line));
 }
 
-/** It says where the pages themselves are served. */
+/** It says where the front end itself is served. */
 export const isBaseOfFrontEnd = (name: string, texts: Texts): boolean =>
   isOnlyInConfiguration(name, texts) || findUses(name, texts).lines.some((line) => /basename|History\(/.test(line));
 
-/** No path in the code has this segment, and no other value may bring it. */
+/** No path in the code has this segment, and no other variable may bring it. */
 export const lacksApiSegment = (texts: Texts): boolean =>
   ![...texts].some(([file, text]) => !isOfTool(file) && /["'`}]\/?api\b|API_(?:PREFIX|PATH|VERSION)/.test(text));
 
@@ -56,7 +56,7 @@ export const needsWholeAddress = (name: string, texts: Texts): boolean =>
   [...texts.values()].some((text) => NEEDS_HOST.test(text)) ||
   findUses(name, texts).lines.some((line) => PARSES_ADDRESS.test(line));
 
-/** What the code appends to the value. */
+/** What the code appends to the variable. */
 export function findAppendedPaths(name: string, texts: Texts): string[] {
   const { names, lines } = findUses(name, texts);
   const appended = new RegExp(String.raw`${names}(?: ?[|?]{2} ?["'][^"']*["']\)?)?(?:\}| ?\+ ?["'\x60])([\w/-]+)`);
@@ -80,10 +80,10 @@ function findBase({ texts }: Code): string[] {
   ];
 }
 
-/** The path that the value needs so that the calls reach the API's routes. Undefined: the code does not show it. */
+/** The path that the variable needs so that the calls reach the API's routes. Undefined: the code does not show it. */
 export function findPathByUse(name: string, frontEnd: Texts, api: Code): string | undefined {
   const { lines } = findUses(name, frontEnd);
-  // The code may choose between the value and the address for development.
+  // The code may choose between the variable and the address for development.
   const [forDevelopment] = lines.flatMap(
     (line) => /[?:] ?["']http:\/\/localhost:\d+([\w/-]*)["']/.exec(line)?.[1] ?? [],
   );

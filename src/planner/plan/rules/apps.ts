@@ -138,8 +138,8 @@ function refuseOtherStages({ web, services, sheet }: App): void {
 }
 
 /**
- * A value that points to a service gets its address, so only code needs the name. Not all code is read, so a server also counts that depends
- * on the service without such a value.
+ * A variable that points to a service gets its address, so only code needs the name. Not all code is read, so a server also counts that depends
+ * on the service without such a variable.
  */
 function mayBeCalledByName({ calledAs, isApi, services, needs }: App, parts: readonly Part[]): boolean {
   if (calledAs !== undefined) return true;

@@ -1,4 +1,4 @@
-/** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
+/** Chooses the folder's own app among the candidates, and its API if it has only the front end. */
 import { rulesOfProxy } from '../read/proxies';
 import { folderOfPart, isMountedCode, listCandidates, type Candidate } from './candidates';
 import { withoutDevServer } from './devServer';
@@ -15,21 +15,23 @@ interface Choice {
 export interface Arrangement extends Layout {
   /** What the user has to choose from, the likeliest first. */
   readonly options?: readonly (readonly string[])[] | undefined;
-  /** Present if the first part has pages, and the second their API. */
+  /** Present if the first part has a front end, and the second its API. */
   readonly link?: Link;
 }
 
 const namesOf = ({ main, api }: Choice): string[] => (api === undefined ? [main.name] : [main.name, api.name]);
 const canBuild = ({ part }: Candidate): boolean => part.build?.problem === undefined;
 
-/** A server that can't be built still counts as an API, so that its pages don't go live without a word. */
+/** A server that can't be built still counts as an API, so that its front end does not go live without a word. */
 function listChoices(candidates: readonly Candidate[]): Choice[] {
   const frontEnds = candidates.filter((each) => each.side === 'frontEnd' && canBuild(each));
   const servers = candidates
     .filter(({ side }) => side === 'server')
     .sort((a, b) => Number(canBuild(b)) - Number(canBuild(a)));
   if (frontEnds.length === 0) return servers.filter(canBuild).map((main) => ({ main }));
-  return frontEnds.flatMap((main): Choice[] => (servers.length === 0 ? [{ main }] : servers.map((api) => ({ main, api }))));
+  return frontEnds.flatMap((main): Choice[] =>
+    servers.length === 0 ? [{ main }] : servers.map((api) => ({ main, api })),
+  );
 }
 
 /** Marks the apps to which a proxy sends requests, and the names by which they are called. */

@@ -1,4 +1,4 @@
-/** The apps that can be the pages or the API of a site: those of the Compose file, the open folder, and its subfolders. */
+/** The apps that can be the front end or the API of a site: those of the Compose file, the open folder, and its subfolders. */
 import path from 'node:path';
 import { isAppInOtherLanguage } from '../../recipe/recipes';
 import { TOP, type AppFolder } from '../read/appFolders';
@@ -16,7 +16,7 @@ export interface Candidate {
   readonly part: Part;
   /** Undefined: its code was not read. */
   readonly folder: AppFolder | undefined;
-  /** The folders of the pages that its own image builds and serves. */
+  /** The folders of the front ends that its own image builds and serves. */
   readonly frontEnds?: readonly string[];
 }
 
@@ -127,7 +127,7 @@ export function listCandidates(layout: Layout): Candidate[] {
   const isApp =
     build.dockerfile !== undefined || (build.problem === undefined && !onlyLeadsToSubfolders(top, subfolders));
   if (isApp) return listWithTop({ ...main, build }, top, subfolders);
-  // There, a package.json only builds a part of the pages.
+  // There, a package.json only builds a part of the front end.
   if (isAppInOtherLanguage(top.outline) && !subfolders.some(({ name }) => sideByName(name) === 'server')) return [];
   const below = listSubfolders(top, subfolders);
   const side = build.problem && findUnbuiltSide(top);

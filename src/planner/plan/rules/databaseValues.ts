@@ -1,4 +1,4 @@
-/** The values for the app's database beyond the usual names: those that their use or their words show, and its switches. */
+/** The variables for the app's database beyond the usual names: those that their use or their words show, and its switches. */
 import { isPublicName } from '../../../core/model/apps/buildValues';
 import { findPackage, findText, type Code } from '../../../core/deploy/project/facts/code';
 import type { Variable } from '../read/variables';
@@ -76,7 +76,7 @@ function chooseText(value: Value, around: Surroundings): string | undefined {
   return sample.includes('://') ? undefined : pointTo('database', usual, sample, 0);
 }
 
-/** Undefined: the value is not for the database that the app gets. */
+/** Undefined: the variable is not for the database that the app gets. */
 export function findDatabaseValue(value: Value, around: Surroundings): string | undefined {
   if (!around.stores.includes('database')) return undefined;
   const text = chooseText(value, around);

@@ -21,7 +21,7 @@ export type Doubt =
   | { kind: 'isBackup' }
   | { kind: 'mayDoMore'; service: string };
 
-/** Why the pages of a site send no path to their API unasked. */
+/** Why the front end of a site sends no path to its API unasked. */
 export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathDoubt;
 
 /** Only the owner knows whether browsers need the API then. */

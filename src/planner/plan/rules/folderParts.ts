@@ -12,7 +12,7 @@ type OtherHosts = NonNullable<Contents['otherHosts']>;
 
 const contentsOf = ({ context }: AppFolder): Contents => (context.dockerfile ?? context).contents;
 
-/** The subfolder's own files come first. The pages get only the values that they can use, and the server all but theirs. */
+/** The subfolder's own files come first. The front end gets only the variables that it can use, and the server all others. */
 function withFilesOfTop(own: Contents, folder: AppFolder, top: AppFolder, isAlone: boolean): Contents {
   const above = contentsOf(top);
   const moved = <T extends { readonly source: string }>(each: T): T => ({

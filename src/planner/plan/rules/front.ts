@@ -40,7 +40,7 @@ function hasOtherEntrance(frontEnd: Part, api: Part, { parts }: Layout): boolean
   return others.some(isPublished) && !(isPublished(api) && isPublished(frontEnd));
 }
 
-/** The rules of the web server in the image of the pages. A Dockerfile may write its configuration itself. */
+/** The rules of the web server in the image of the front end. A Dockerfile may write its configuration itself. */
 function rulesInImage({ build, needs: { serverFiles = new Map<string, string>() } }: Part): ProxyRule[] {
   if (build?.dockerfile === undefined) return [];
   const texts = [...serverFiles, [build.dockerfile, build.text] as const];

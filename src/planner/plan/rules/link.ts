@@ -14,13 +14,13 @@ import { sampleOf } from './valueSigns';
 import type { PathDoubt } from './doubts';
 
 export interface Link {
-  /** `paths`: on the address of the pages. `address`: on one of its own. */
+  /** `paths`: on the address of the front end. `address`: on one of its own. */
   readonly way: 'paths' | 'address';
   /** For `address`, the user may still choose these. */
   readonly prefixes: readonly string[];
   /** Those of all routes that the API has on its top level. */
   readonly routes: readonly string[];
-  /** Whether the API has a route for a path that the pages call. */
+  /** Whether the API has a route for a path that the front end calls. */
   readonly answers: (path: string) => boolean;
   /** Why that way is only offered. */
   readonly doubt: PathDoubt | undefined;
@@ -29,17 +29,17 @@ export interface Link {
   /** The front end's own server answers `/api`. */
   readonly ownsApi: boolean;
   readonly pageRoutes: Routes['pageRoutes'];
-  /** The prefixes that a proxy of the pages removes, and that the API lacks. */
+  /** The prefixes that a proxy of the front end removes, and that the API lacks. */
   readonly stripped: readonly string[];
-  /** What the server of the pages passes on to the API. */
+  /** What the server of the front end passes on to the API. */
   readonly passedOn: readonly ProxyRule[];
 }
 
 /** An API that has one of these has its routes below it. */
 const API_PREFIXES = ['/api', '/graphql', '/trpc', '/v1'];
-/** The pages get the addresses of such files from the API, so their code need not name them. */
+/** The front end gets the addresses of such files from the API, so its code need not name them. */
 const FILE_PREFIXES = ['/uploads', '/media'];
-/** The routers or the pages answer these themselves. */
+/** The routers answer these, or the front end does. */
 const NEVER_SENT = /^\/(?:health-check|assets|static|[._].*)$/;
 const MAX_PREFIXES = 20;
 
@@ -54,7 +54,7 @@ function findCommonPrefixes(frontEnd: Routes, api: Routes): string[] {
   return [...[...declared, ...assumed].filter((prefix) => !isStripped(prefix)), ...mounted];
 }
 
-/** The further paths of the API that the pages call. */
+/** The further paths of the API that the front end calls. */
 function findCalledPrefixes(frontEnd: Routes, api: Routes, hasCommon: boolean): string[] {
   const proxied = frontEnd.proxies
     .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.routesOnAnyLevel.has(prefix)))
@@ -84,7 +84,7 @@ const variablesOf = ({ part: { services, needs, build } }: Candidate) =>
     ...needs.variables.map((each) => ({ ...each, source: path.posix.join(build?.place ?? '', each.source) })),
   ]);
 
-/** The file of a public value that the plan points to the API: by its name, or by the port that the API has on the user's computer. */
+/** The file of a public variable that the plan points to the API: by its name, or by the port that the API has on the user's computer. */
 function findAddressValue(frontEnd: Candidate, api: Candidate, isStatic: boolean): string | undefined {
   const ports = [
     ...api.part.services.flatMap((service) => service.ports.map(({ published }) => published)),
@@ -101,7 +101,7 @@ function findAddressValue(frontEnd: Candidate, api: Candidate, isStatic: boolean
   })?.source;
 }
 
-/** The API becomes public unasked only if static pages call it, and no proxy of the project stands before it. */
+/** The API becomes public unasked only if a static front end calls it, and no proxy of the project stands before it. */
 export function findLink(frontEnd: Candidate, api: Candidate, layout: Layout): Link {
   const own = frontEnd.folder?.routes ?? NO_ROUTES;
   const answers = api.folder?.routes ?? NO_ROUTES;

@@ -84,7 +84,7 @@ function judgeOtherStore(store: ActiveService, apps: readonly App[], hasPostgres
     );
 }
 
-/** A value gets the address that the cluster has, but a command runs as it is written. */
+/** A variable gets the address that the cluster has, but a command runs as it is written. */
 function warnOfHostInCommands({ role, hosts }: ActiveService, { processes: { types, release }, sheet }: App): void {
   const store = role === 'postgres' ? 'database' : role === 'redis' ? role : undefined;
   for (const { type, command = '', source } of [...types, ...(release ? [{ ...release, type: 'release' }] : [])]) {

@@ -24,13 +24,13 @@ interface Group {
 /** One app. */
 export interface Part extends Group {
   readonly needs: Needs;
-  /** It has the pages of a site, and no server renders them. */
+  /** It has the front end of a site, which no server renders. */
   readonly isStatic?: boolean;
   /** It is the API of a site. */
   readonly isApi?: boolean;
-  /** Browsers can't reach it through the address of its pages. */
+  /** Browsers can't reach it through the address of its front end. */
   readonly hasOwnAddress?: boolean;
-  /** Pages or a proxy send requests to it, even if its service has no port. */
+  /** A front end or a proxy sends requests to it, even if its service has no port. */
   readonly isCalled?: boolean;
   /** The name that another app's code or web server has for it. */
   readonly calledAs?: string | undefined;
@@ -53,7 +53,7 @@ export interface Layout {
 export const isRuntime = (image: string): boolean =>
   /^(?:node|python|golang|ruby|php|bun|deno)$/.test(shortName(image));
 
-/** Whether one of the services depends on `other`, or has a value that points to it. */
+/** Whether one of the services depends on `other`, or has a variable that points to it. */
 export const uses = (services: readonly Service[], other: Service): boolean =>
   services.some(
     ({ dependsOn, variables }) =>

@@ -1,4 +1,4 @@
-/** Connects the pages of a site with their API, and names the calls that will not arrive. */
+/** Connects the front end of a site with its API, and names the calls that will not arrive. */
 import path from 'node:path';
 import { findText } from '../../../core/deploy/project/facts/code';
 import { rulesOfProxy, type ProxyRule } from '../read/proxies';
@@ -34,12 +34,12 @@ const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
   'unclearCalls',
 ];
 
-/** The pages may need the API, but the plan does not open it. */
+/** The front end may need the API, but the plan does not open it. */
 const isHeldBack = (link: Link | undefined): boolean =>
   link !== undefined && (link.doubt === 'passedOn' || isOpenDoubt(link));
 
 /**
- * The site as its values see it. If the API is held back, they are those that work once it is opened. But a new server of the pages gets
+ * The site as its variables see it. If the API is held back, they are those that work once it is opened. But a new server of the front end gets
  * the API's internal address, because it may be the only caller.
  */
 function forValues(site: Site, link: Link): Site {
@@ -116,7 +116,7 @@ function warnOfHostHeader(rules: readonly ProxyRule[], remarks: Remarks): void {
       );
 }
 
-/** `site` is present if the app has its pages. */
+/** `site` is present if the app has its front end. */
 function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undefined, remarks: Remarks): void {
   const folder = folderOfPart(app, folders.read);
   if (folder === undefined) return;
@@ -154,7 +154,7 @@ function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undef
 
 function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
   const { code } = api.needs;
-  // The pages don't call it, so it is not made public unasked.
+  // The front end does not call it, so it is not made public unasked.
   const [admin] = findText(code, /urls\.py$/, /["']\^?([\w-]{1,50})\/["'], ?admin\.site\.urls/);
   const prefix = `/${admin?.sign ?? ''}`;
   if (admin !== undefined && !isApiPublic && !prefixes.includes(prefix))
@@ -162,7 +162,7 @@ function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
       inFolder(api, admin.source),
       `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths that are sent to the API`,
     );
-  // At an address of its own, the API has to allow the origin of the pages.
+  // At an address of its own, the API has to allow the origin of the front end.
   const isReadFromValue = api.variables.some(({ name, isRead }) => isRead === true && OF_ORIGIN.test(name));
   if (!isApiPublic || prefixes.length > 0 || isReadFromValue || findText(code, /./, ANY_ORIGIN).length > 0) return;
   const [fixed] = findText(code, /\.(?:py|go|[cm]?[jt]s)$/, FIXED_ORIGINS);
@@ -173,7 +173,7 @@ function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
     );
 }
 
-/** Returns the site as its values see it. */
+/** Returns the site as its variables see it. */
 export function connectSite(layout: Arrangement, [frontEnd, api]: readonly App[], remarks: Remarks): Site | undefined {
   const { link } = layout;
   if (frontEnd === undefined) return undefined;

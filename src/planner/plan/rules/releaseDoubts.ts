@@ -26,7 +26,7 @@ const SETTINGS =
 /** A write, with the values that follow it. */
 const WRITE = new RegExp(`(?:${WRITES_ROWS.source})[^;]{0,300}`, 'gi');
 
-/** The values that lead to the app's database in the cluster. Undefined: it has none there. */
+/** The variables that lead to the app's database in the cluster. Undefined: it has none there. */
 type OfCluster = ReadonlySet<string> | undefined;
 
 function namesOtherServer(code: string, app: App, ofCluster: OfCluster): boolean {
@@ -67,7 +67,7 @@ function doubtMigrations(app: App, sources: Sources, sql: readonly SqlFile[]): D
   );
 }
 
-/** A tool reads the cluster's values unless its settings spell out another server, so an ordinary project is not asked. */
+/** A tool reads the cluster's variables unless its settings spell out another server, so an ordinary project is not asked. */
 export function doubtRelease(app: App, { command }: Offer, files: TableFiles, ofCluster: OfCluster): Doubt | undefined {
   const sources = sourcesOf(app, files);
   const scripts = listFilesRunBy(command, app, sources);

@@ -68,7 +68,7 @@ export function findTeam({ services, build }: Part, all: readonly Service[], isC
   };
 }
 
-/** The values that choose the role of a process, such as `MODE=worker`. */
+/** The variables that choose the role of a process, such as `MODE=worker`. */
 export function roleValuesOf(service: Service, { web }: Team): Variable[] {
   if (web === undefined || service === web) return [];
   return service.variables.filter(({ name, value, own }) => {

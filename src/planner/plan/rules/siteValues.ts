@@ -1,4 +1,4 @@
-/** The values by which the two apps of a site know each other: the pages' for their API, and the API's for its allowed origin. */
+/** The variables by which the two apps of a site know each other: the front end's for its API, and the API's for its allowed origin. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
 import { isPublicName, withoutPublicPrefix } from '../../../core/model/apps/buildValues';
 import { isLocal } from '../../../core/deploy/env/hosts';
@@ -38,9 +38,11 @@ export function namesApi(name: string): boolean {
   return /API|BACK_?END|SERVER|GRAPHQL|SOCKET|WS/.test(words) && consistsOf(words, OF_API);
 }
 
-/** Static pages that read a value such as `VITE_BASE_URL` put it before their calls, unless it says where they are served. */
+/** Static front ends that read a variable such as `VITE_BASE_URL` put it before their calls, unless it says where they are served. */
 export const isBaseOfCalls = (name: string, texts: Code['texts']): boolean =>
-  /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) && name !== 'PUBLIC_URL' && !isBaseOfFrontEnd(name, texts);
+  /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) &&
+  name !== 'PUBLIC_URL' &&
+  !isBaseOfFrontEnd(name, texts);
 
 /** Its sample is the API's service, or the API on the developer's computer. */
 function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, apiNeeds }: Surroundings): boolean {
@@ -50,8 +52,9 @@ function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, a
   if (!isLocal(host) && host !== '0.0.0.0') return false;
   const owner = localPorts.get(port)?.app;
   if (owner !== undefined && owner !== site.api && owner !== site.frontEnd) return false;
-  // The server of the pages may have routes of its own, and pass the calls on.
-  if (owner === site.frontEnd && !site.isStatic) return namesApi(name) && (site.isApiPublic || site.prefixes.length > 0);
+  // The server of the front end may have routes of its own, and pass the calls on.
+  if (owner === site.frontEnd && !site.isStatic)
+    return namesApi(name) && (site.isApiPublic || site.prefixes.length > 0);
   const apiPorts = apiNeeds?.variables.filter((each) => /^(?:APP_|API_|SERVER_)?PORT$/.test(each.name)).map(sampleOf);
   return namesApi(name) || owner === site.api || (port !== '' && apiPorts?.includes(port) === true);
 }
@@ -68,7 +71,7 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
   const address = parseAddress(sample);
   if (address === undefined ? !isPlaceholder(sample) : PAGE_PORTS.includes(address.port)) return false;
   if (!isBase && isLocal(address?.host)) return false;
-  // A server outside is where the author has deployed this API, unless another value is for that.
+  // A server outside is where the author has deployed this API, unless another variable is for that.
   const others = [...around.variables.values()].filter((each) => each.name !== name && isPublicName(each.name));
   return !others.some((each) => (isBase && namesApi(each.name)) || pointsToApi(examine(each, around), site, around));
 }
@@ -100,7 +103,7 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
 
   const folder = path.endsWith('/') ? path : `${path}/`;
   const isRouted = site.prefixes.some((prefix) => folder.startsWith(`${prefix}/`) || prefix.startsWith(folder));
-  // The server of the pages may pass such a path on.
+  // The server of the front end may pass such a path on.
   if (sample.startsWith('/') && (isRouted || !site.isStatic || !site.isApiPublic)) return path;
   const mark = (app: string): string => refer(app, scheme === 'ws' ? 'socketUrl' : 'url');
   const stripped = site.stripped?.find((prefix) => folder.startsWith(`${prefix}/`)) ?? '';
@@ -111,18 +114,19 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   return mark(site.frontEnd) + path;
 }
 
-/** For the built pages of a server that serves them itself. */
+/** For the built front end of a server that serves it itself. */
 export function findAddressInOneApp(value: Value, around: Surroundings): string | undefined {
   const { app, needs } = around;
   if (findText(needs.code, /./, SERVES_FILES).length === 0) return undefined;
   return findApiAddress(value, { frontEnd: app, api: app, prefixes: [''], isApiPublic: true, isStatic: true }, around);
 }
 
-/** For a value of the API that allows the pages' origin, or links to them. */
+/** For a variable of the API that allows the front end's origin, or links to it. */
 export function findFrontEndAddress(value: Value, site: Site): string | undefined {
   const { name, sample, written } = value;
   const near = parseAddress(itemsOf(value).find(isNear) ?? '');
-  const isNamed = /CORS|ORIGIN|FRONT|(?:CLIENT|FE|WEB|UI)\w*(?:UR[LI]|HOST)/i.test(name) && consistsOf(name, OF_FRONT_END);
+  const isNamed =
+    /CORS|ORIGIN|FRONT|(?:CLIENT|FE|WEB|UI)\w*(?:UR[LI]|HOST)/i.test(name) && consistsOf(name, OF_FRONT_END);
   if (!isNamed && !PAGE_PORTS.includes(near?.port ?? '')) return undefined;
   if (/^(?:true|false|[01]|localhost)$/i.test(sample) || written?.includes('*') === true) return undefined;
   const isList = itemsOf(value).length > 1 || value.isJson === true || sample.startsWith('["');
@@ -132,7 +136,7 @@ export function findFrontEndAddress(value: Value, site: Site): string | undefine
   return listLike(value, [refer(site.frontEnd, 'url') + path, ...(isList ? keptItemsOf(value) : [])]);
 }
 
-/** The API puts its own address into links and callbacks, which browsers follow through the address of the pages. */
+/** The API puts its own address into links and callbacks, which browsers follow through the address of the front end. */
 export function findOwnAddress({ name, sample, written }: Value, site: Site, around: Surroundings): string | undefined {
   if (!site.isApiPublic && site.prefixes.length === 0) return undefined;
   const { host, port = '', path = '' } = parseAddress(sample) ?? {};

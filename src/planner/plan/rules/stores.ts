@@ -34,7 +34,7 @@ interface Need {
 export const findAddon = ({ needs }: App, pattern: RegExp): Sign | undefined =>
   needs.appJson?.addons.flatMap((sign) => (pattern.test(sign) ? { sign, source: 'app.json' } : []))[0];
 
-/** The value with which the user has pointed the app to a server outside the cluster, unless another points to one that is replaced. */
+/** The variable with which the user has pointed the app to a server outside the cluster, unless another points to one that is replaced. */
 export function findOwnServer(
   app: App,
   isStore: (name: string, text: string) => boolean,
@@ -52,7 +52,7 @@ export function findOwnServer(
 export const findServerInEnv = (app: App, isStore: (name: string, text: string) => boolean): Variable | undefined =>
   findOwnServer(app, isStore, (each) => ownValueOf(each) ?? each.value);
 
-/** The name of the value that leads to the owner's own server. One in `.env` may be for development, so they are asked. */
+/** The name of the variable that leads to the owner's own server. One in `.env` may be for development, so they are asked. */
 function chooseOwnServer(app: App, store: Store, isLikely: boolean): string | undefined {
   const { sheet } = app;
   const { title, variable } = STORES[store];
@@ -122,7 +122,7 @@ function isLikelyUsed({ app, store, service, url }: Need): boolean {
 
 export const furtherDatabasesOf = ({ needs }: App): readonly string[] => needs.ask('furtherDatabases')[0]?.value ?? [];
 
-/** The code names a host, although it reads no value for the store. */
+/** The code names a host, although it reads no variable for the store. */
 function refuseHostInCode({ app, store, service }: Need): void {
   const hosts = service?.hosts ?? [];
   const read = app.variables.filter(({ isRead }) => isRead === true);
@@ -159,7 +159,7 @@ function writeStore(need: Need, hasVectorInSql: boolean): void {
 /** A service goes to the first app that needs it. */
 export function assignStore(store: Store, apps: readonly App[], { others, parts, tableFiles }: LayoutWithTables): void {
   const services = others.filter(({ role }) => role === STORES[store].role);
-  // A site's data belongs to its API, whatever packages its pages list.
+  // A site's data belongs to its API, whatever packages its front end lists.
   const servers = apps
     .filter((app) => app.isStatic !== true)
     .sort((a, b) => Number(b.isApi ?? false) - Number(a.isApi ?? false));

@@ -1,4 +1,4 @@
-/** What the values of an app can point to, once the apps and their stores are chosen. */
+/** What the variables of an app can point to, once the apps and their stores are chosen. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
 import { isPublicName } from '../../../core/model/apps/buildValues';
 import { variableOf } from '../../../core/model/data/databaseNames';

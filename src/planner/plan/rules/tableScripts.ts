@@ -160,7 +160,7 @@ function findTool({ scripts, files, packages }: Code): { name: string; line: str
   return { name: 'sequelize-cli', line: command, command };
 }
 
-/** `ofCluster` are the names of the values that lead to the app's database in the cluster. */
+/** `ofCluster` are the names of the variables that lead to the app's database in the cluster. */
 export function findTableScripts(app: App, sources: Sources, ofCluster: ReadonlySet<string>): TableScript[] {
   const { code, copiedFiles } = app.needs;
   const named = Object.entries(code.scripts).filter(([name]) => /^[\w:-]+$/.test(name) && isSetupName(name));
@@ -174,7 +174,7 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
     const offer = fitToImage(app.needs, command);
     const leadsToCluster = (origin = ''): boolean =>
       origin === FIRST_ARGUMENT ? offer.command.endsWith(' "$DATABASE_URL"') : ofCluster.has(origin);
-    // A .env file in the image may override the cluster's values.
+    // A .env file in the image may override the cluster's variables.
     const isOwn = connections.length > 0 && connections.every(leadsToCluster) && copiedFiles.length === 0;
     const doubts: (Doubt | false | undefined)[] = [
       /["'`]psql\b/.test(text) && { kind: 'callsPsql' },

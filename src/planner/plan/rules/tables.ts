@@ -177,7 +177,7 @@ function leaveOutBesideRelease({ sheet }: App, { all }: Candidates): void {
       );
 }
 
-/** The names of the values that are known to lead to the app's database. */
+/** The names of the variables that are known to lead to the app's database. */
 function listDatabaseValues({ sheet }: App): Set<string> {
   const names = Object.entries(sheet.set.env ?? {}).flatMap(([name, value]) =>
     typeof value === 'string' && /\{\{database\.(?:url|host)/.test(value) ? name : [],

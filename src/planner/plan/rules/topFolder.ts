@@ -53,25 +53,28 @@ export function isIncluded(folder: AppFolder, top: AppFolder, { text }: Build, a
   return needsNoStep && all.some((server) => server !== folder && serves(server, folder));
 }
 
-/** The server's own Dockerfile builds these pages too, as that of a workspace's member can. */
+/** The server's own Dockerfile builds this front end too, as that of a workspace's member can. */
 export const isBuiltInto = (frontEnd: AppFolder, server: AppFolder, { text }: Build): boolean =>
   frontEnd.isStatic && frontEnd !== server && serves(server, frontEnd) && mentions(stepsOf(text), frontEnd);
 
-/** Its scripts install and build all of it, and start one server that also serves the pages. */
+/** Its scripts install and build all of it, and start one server that also serves the front end. */
 function joinsSubfolders(top: AppFolder, subfolders: readonly AppFolder[]): boolean {
   const scripts = buildScriptsOf(top);
   const isInstalled = top.outline.node?.isWorkspace === true || INSTALLS.test(scripts);
   const isServed = (frontEnd: AppFolder): boolean =>
     (scripts.includes('build') || recipeOf(frontEnd.outline)?.kind === 'site') &&
     subfolders.some((server) => server !== frontEnd && serves(server, frontEnd));
-  return isInstalled && (subfolders.length === 1 || subfolders.filter(({ side }) => side === 'frontEnd').every(isServed));
+  return (
+    isInstalled && (subfolders.length === 1 || subfolders.filter(({ side }) => side === 'frontEnd').every(isServed))
+  );
 }
 
 /** A Dockerfile could be written for the open folder, but that only has scripts or a manual for the apps below it. */
 export function onlyLeadsToSubfolders(top: AppFolder, subfolders: readonly AppFolder[]): boolean {
   const recipe = recipeOf(top.outline);
   const named = subfolders.map(({ name }) => sideByName(name));
-  if (recipe?.kind === 'site') return named.includes('server') && (recipe.root === 'docs' || named.includes('frontEnd'));
+  if (recipe?.kind === 'site')
+    return named.includes('server') && (recipe.root === 'docs' || named.includes('frontEnd'));
   if (recipe?.kind !== 'nodeServer') return false;
   const start = `${top.outline.web ?? ''} ${scriptsOf(top, 'start:prod', 'start')}`;
   const { entries = [], pages = new Set() } = top.outline.node ?? {};

@@ -1,4 +1,4 @@
-/** One configuration value, with all that the rules ask about it. */
+/** One environment variable, with all that the rules ask about it. */
 import { isOnlyExample } from '../../../core/deploy/env/ownRules';
 import type { Meaning } from '../../../core/deploy/project/frameworks/framework';
 import type { Variable } from '../read/variables';
@@ -14,7 +14,7 @@ export interface Surroundings {
   readonly needs: Needs;
   /** Those of the site's API. */
   readonly apiNeeds: Needs | undefined;
-  /** The public values that the build takes from the .env files, unless the app's configuration has them. */
+  /** The public variables that the build takes from the .env files, unless the app's configuration has them. */
   readonly builtIn: ReadonlySet<string>;
   /** The port on which its web process has to listen. */
   readonly port: number | undefined;
@@ -24,7 +24,7 @@ export interface Surroundings {
   readonly hosts: ReadonlyMap<string, Destination>;
   /** The apps by the port that they have on the developer's computer. */
   readonly localPorts: ReadonlyMap<string, { readonly app: string; readonly isPrivate: boolean }>;
-  /** Present if the folder has pages and their API, and both are deployed. */
+  /** Present if the folder has a front end and its API, and both are deployed. */
   readonly site?: Site | undefined;
   /** The names under which the other apps reach this one. */
   readonly internalHosts: readonly string[];

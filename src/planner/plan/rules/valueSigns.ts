@@ -1,4 +1,4 @@
-/** What a configuration value means, judged by its name and by where it points. */
+/** What an environment variable means, judged by its name and by where it points. */
 import { hostIn, isLocal, MAX_ADDRESS } from '../../../core/deploy/env/hosts';
 import { KEY, type Meaning } from '../../../core/deploy/project/frameworks/framework';
 import type { Variable } from '../read/variables';
@@ -51,7 +51,7 @@ export const ownSecret = (name: string): Meaning | undefined =>
 
 export type Store = 'database' | 'redis';
 
-/** How a value shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
+/** How a variable shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
 export const SIGNS = {
   database: {
     scheme: /^(?:jdbc:|r2dbc:|prisma\+)?(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,

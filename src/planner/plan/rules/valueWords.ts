@@ -1,4 +1,4 @@
-/** Why a value is asked for, or stays unset. */
+/** Why a variable is asked for, or stays unset. */
 
 export const QUESTIONS = {
   keyOfData: 'Existing data may be readable only with the key that it was written with',

@@ -1,4 +1,4 @@
-/** Decides where each configuration value of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
+/** Decides where each environment variable of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
 import { escapeReferences, referenceTo as refer } from '../../../core/deploy/file/references';
 import { isPublicName, isSecretName, withoutPublicPrefix } from '../../../core/model/apps/buildValues';
 import { checkConfigKey } from '../../../core/model/nameRules';
@@ -24,7 +24,7 @@ import { isPlaceholder, isRemote, OF_ANOTHER } from './valueSigns';
 import type { QUESTIONS, UNSET } from './valueWords';
 import type { Question } from '../../../core/deploy/drafts/planner';
 
-/** With none of these, the draft passes over the value in silence. */
+/** With none of these, the draft passes over the variable in silence. */
 export interface Outcome {
   readonly set?: string | Secret;
   /** It is the address of the site's API. */
@@ -96,7 +96,7 @@ const madeUp = (value: string): Outcome => ({ set: value, isMadeUp: true });
 const askIfRequired = ({ isRequired }: Value, unset?: Outcome['unset']): Outcome =>
   isRequired === true ? { ask: 'noValue' } : { unset };
 
-/** The best text that a file has for the value, as the cluster needs it. Undefined: it points to something that the cluster lacks. */
+/** The best text that a file has for the variable, as the cluster needs it. Undefined: it points to something that the cluster lacks. */
 const textInCluster = (value: Value, around: Surroundings): string | undefined =>
   followService(
     value.name,
@@ -153,7 +153,7 @@ function pointToStore(value: Value, around: Surroundings): Outcome | undefined {
 /** The app would go on without the database that it gets. Only Django's word for PostgreSQL is known. */
 function choosePostgres(value: Value, { stores }: Surroundings): Outcome | undefined {
   const { name, written, example, fallback, sample } = value;
-  // A value in .env does not count unless it is sent.
+  // A variable in .env does not count unless it is sent.
   if (!stores.includes('database') || NAMES_STORE.database.test(written ?? example ?? '')) return undefined;
   if (written !== undefined && !/DB|DATABASE|SQL/.test(name)) return undefined;
   const engine = OTHER_ENGINE.exec(written ?? filled(fallback) ?? sample);
@@ -230,7 +230,7 @@ function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefin
   };
 }
 
-/** Whatever its name is, the API has a route for each path that the pages append to it. */
+/** Whatever its name is, the API has a route for each path that the front end appends to it. */
 function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefined {
   const { site, app, needs } = around;
   if (site?.frontEnd !== app || site.answers === undefined || !/^\w+$/.test(value.name)) return undefined;
@@ -244,7 +244,7 @@ function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
   if (site?.frontEnd !== app || !isForApi(value, site, around)) return undefined;
   const address = findApiAddress(value, site, around);
   if (address !== undefined) return { ...madeUp(address), isApi: true };
-  // With an empty default, the pages call their own address.
+  // With an empty default, the front end calls its own address.
   return value.sample === '' && value.fallback === '' ? undefined : { ask: 'apiAddress' };
 }
 
@@ -257,18 +257,18 @@ function pointToFrontEnd(value: Value, around: Surroundings): Outcome | undefine
   return own === undefined ? undefined : set(own);
 }
 
-/** What the pages get if the plan sets nothing. */
+/** What the front end gets if the plan sets nothing. */
 function textInFrontEnd({ name, written, own, fallback }: Value, { builtIn, needs }: Surroundings): string | undefined {
   const inDockerfile = new RegExp(String.raw`\s${name}=["']?([^\s"'$]+)`).exec(needs.image.text)?.[1];
   return written ?? inDockerfile ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
 }
 
-/** For the only app of a folder. Static pages are not their own API, even if they have its port. */
+/** For the only app of a folder. Static front ends are not their own API, even if they have its port. */
 function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undefined {
   const { name, lacksDefault } = value;
   if (!isPublicName(name) || !namesApi(name) || around.internalHosts.length > 0) return undefined;
   const text = textInFrontEnd(value, around);
-  // With a path as their default, the pages call their own address already.
+  // With a path as its default, the front end calls its own address already.
   if (value.fallback?.startsWith('/') === true && text === value.fallback && value.written === undefined) return {};
   const lacksAddress = text === undefined ? lacksDefault === true : isLocal(hostIn(name, text));
   if (!lacksAddress) return undefined;
@@ -281,7 +281,8 @@ function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undef
 function replaceLocalhostInFrontEnd(value: Value, around: Surroundings): Outcome | undefined {
   const { name } = value;
   const buildsPages = /\b(?:node|npm|pnpm|yarn|bun)\b/.test(around.needs.image.text);
-  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInFrontEnd(value, around) ?? ''))) return undefined;
+  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInFrontEnd(value, around) ?? '')))
+    return undefined;
   const isOwnAddress = /^(?:APP|SITE|FRONTEND|CLIENT)_URL$/.test(withoutPublicPrefix(name));
   return isOwnAddress ? set(refer(around.app, 'url')) : { ask: 'localhost' };
 }

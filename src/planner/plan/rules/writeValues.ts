@@ -1,4 +1,4 @@
-/** Writes the decided values into the file. */
+/** Writes the decided variables into the file. */
 import type { Secret } from '../../../core/deploy/project/frameworks/framework';
 import type { AppKeys } from '../../../core/deploy/file/schema';
 import { KEY } from '../../../core/deploy/project/frameworks/framework';
@@ -42,7 +42,7 @@ function generated({ bytes, encoding, prefix, count }: Secret): NonNullable<AppK
   return { generate: isDeepStrictEqual(shape, {}) ? true : shape };
 }
 
-/** A public value needs no entry in the build values, except for the API's address if the Dockerfile has no ARG for it. */
+/** A public variable needs no entry in the build-time variables, except for the API's address if the Dockerfile has no ARG for it. */
 function needsListing({ needs }: App, { name, isForBuild }: Variable, { isApi = false }: Outcome): boolean {
   if (!isPublicName(name)) return isForBuild === true || (isApi && isInConfiguration(name, needs.pageTexts));
   return isApi && findUses(parseDockerfile(needs.image.text), [name]).length === 0;
@@ -95,7 +95,7 @@ function beatsDraft(app: App, variable: Variable, drafted: string, around: Surro
   return isAsWritten === true || ask === 'inRepository' || ask === 'defaultInCode';
 }
 
-/** A deploy with the file offers no value that the file sets, and none that Compose takes from another file or under another name. */
+/** A deploy with the file offers no variable that the file sets, and none that Compose takes from another file or under another name. */
 function noteEnvValue(app: App, variable: Variable, { set, unset }: Outcome, around: Surroundings): void {
   const { name, own } = variable;
   const text = ownValueOf(variable);

@@ -14,7 +14,7 @@ interface Before {
 }
 
 /**
- * Makes a release with changed values. The controller keeps a configuration even if it refuses its release: it checks all processes
+ * Makes a release with changed variables. The controller keeps a configuration even if it refuses its release: it checks all processes
  * with it, and merges the next change with it. So a refused change is taken back.
  * Resolves with what is still wrong with the configuration, after a change that only removes or shortens values.
  */
@@ -34,7 +34,7 @@ export function changeConfig(
     } catch (error) {
       // Other errors are retried through another node.
       if (!ClusterError.is(error, 'controllerRefused', 'controllerUnavailable')) throw error;
-      // After a failed first deploy there is no image to release. The next deploy gets the values all the same.
+      // After a failed first deploy there is no image to release. The next deploy gets the variables all the same.
       const isKept = !before.running.hasImage && (await hasValues(controller, app, values));
       if (!isKept) throw await takeBack(error, run, { app, names: Object.keys(values), before });
     }

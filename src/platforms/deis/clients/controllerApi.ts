@@ -83,7 +83,7 @@ export interface Controller {
   scale(app: string, structure: Readonly<Record<string, number>>): Promise<void>;
 
   getConfig(app: string): Promise<Readonly<Record<string, string>>>;
-  /** A null removes the value. Rejects with locked, and changes nothing, while the app is being configured elsewhere. */
+  /** A null removes the variable. Rejects with locked, and changes nothing, while the app is being configured elsewhere. */
   setConfig(app: string, values: Readonly<Record<string, string | null>>): Promise<void>;
 
   listDomains(app: string): Promise<string[]>;

@@ -9,7 +9,7 @@ const POLL_MS = 2_000;
 /** Ceph's monitor ends when less than this share of the disk is free. */
 const CEPH_SHARE = 0.05;
 const MAX_CEPH_MB = 4096;
-/** What a build can write between two looks. */
+/** What a build can write between two checks. */
 const MARGIN_MB = 512;
 
 /** The free space that a build leaves to etcd and Ceph. */

@@ -25,7 +25,7 @@ async function findWork(node: NodeConnection, signal: AbortSignal): Promise<stri
   return (await movesData(node, signal)) ? 'a backup or a restore' : undefined;
 }
 
-/** An agent that is missing, down or broken is not waited for, because the install may be what mends it. */
+/** An agent that is missing, down or broken is not waited for, because the install may be what fixes it. */
 export async function waitForIdle(run: Run, name: string): Promise<void> {
   let work: string | undefined;
   const isIdle = async (): Promise<boolean> => {

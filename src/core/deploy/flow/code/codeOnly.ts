@@ -124,7 +124,7 @@ function describeBuild({ app, source, build }: CodeApp): string {
   return `Deploy new code of ${app} from ${source.kind === 'image' ? `the image ${source.image}` : (recorded ?? 'Dockerfile')}`;
 }
 
-/** What `codeOnly` would do, in the form in which a program gets a plan. Undefined unless the app has a release. */
+/** What `codeOnly` would do, in the form in which an API caller gets a plan. Undefined unless the app has a release. */
 export async function describeCodeOnly(flow: Flow, request: FolderRequest, app: string) {
   const code = await readCode(flow, request, app);
   const line = (kind: string, owner: string, text: string) => ({ kind, text, source: '', isChosen: true, app: owner });

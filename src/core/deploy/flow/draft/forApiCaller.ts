@@ -1,4 +1,4 @@
-/** What a program or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
+/** What an API caller or a coding agent is told of a folder without a deis.jsonc. It changes nothing. */
 import { describeFileForApiCaller } from '../../file/forApiCaller';
 import type { FileProposal } from '../../file/proposal';
 import { appsWithSql } from '../file/proposeFile';

@@ -94,7 +94,7 @@ function withDraftedValues(answer: FileAnswer, { draft, sheets }: ComparedDraft)
   };
 }
 
-/** If the user sends a value from `.env` that the draft sets too, the file asks for it instead. That may raise another question. */
+/** If the user sends a variable from `.env` that the draft sets too, the file asks for it instead. That may raise another question. */
 async function leaveSentValues(flow: Flow, request: FolderRequest, proposed: ComparedDraft, { values }: FileAnswer) {
   const { app, sheets, drafted } = proposed;
   const { source, choices } = drafted;

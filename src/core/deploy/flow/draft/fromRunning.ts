@@ -94,7 +94,7 @@ function draftApp(part: RunningPart, all: readonly RunningPart[]): DraftedApp {
     fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
     keysIn(guess).some(({ database }) => typeof database === 'object' && database.vector === true);
   const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all)] as const);
-  // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
+  // The file can't ask for a variable that the cluster sets, so such a one stays in the app's configuration.
   const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
   const { healthCheck } = settings;
   const hasHiddenQuery = healthCheck.includes('?') && live.record?.fields[fieldId('health')] !== healthCheck;

@@ -106,7 +106,7 @@ function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets
   }));
 }
 
-/** A withheld value is not asked for, and the question for any other says why. */
+/** A withheld variable is not asked for, and the question for any other says why. */
 function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
   const isWithheld = (app: string, name: string): boolean => sheets.get(app)?.withheld.has(name) === true;
   return {
@@ -124,7 +124,7 @@ function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
   };
 }
 
-/** A program can't give a bucket, and without its shared folder an app would lose what its volume has kept. */
+/** An API caller can't give a bucket, and without its shared folder an app would lose what its volume has kept. */
 const refuseLostVolumes = ({ changes }: FileProposal, sheets: Sheets) =>
   changes.flatMap(({ app, kind, needsUser, difference }) => {
     const source = sheets.get(app)?.volumeSource;

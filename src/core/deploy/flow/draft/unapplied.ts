@@ -22,7 +22,7 @@ const NOT_APPLIED = "The project's files ask for this, but it was not applied";
 
 type Values = Readonly<Record<string, Json | undefined>>;
 
-/** A question for a value, or a number of processes, is no edit of what the app has. */
+/** A question for a variable, or a number of processes, is no edit of what the app has. */
 const isText = (value: Json): boolean => typeof value !== 'object' || Object.hasOwn(value, 'command');
 
 function withComments(running: DraftedApp, guessed: DraftedApp): DraftedApp {

@@ -1,4 +1,4 @@
-/** What a program or a coding agent should know before it deploys a deis.jsonc, although it is no change of an app. */
+/** What an API caller or a coding agent should know before it deploys a deis.jsonc, although it is no change of an app. */
 import type { FolderReader } from '../../../ports/programs';
 import { parseProcfile } from '../../../parse/procfile';
 import { buildOf, type NamedApp } from '../../file/appFile';

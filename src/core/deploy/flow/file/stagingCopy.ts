@@ -37,7 +37,7 @@ async function findOriginal(flow: Flow, cluster: ClusterSnapshot, { folder, app,
   return original === undefined ? undefined : { app: original, isSettled: false };
 }
 
-/** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so a program needs none. */
+/** The app as which the folder runs already, here or on another cluster. Only a user's draft is saved, so an API caller needs none. */
 export async function findFirstCopy(flow: Flow, cluster: ClusterSnapshot | undefined, copy: Copy) {
   const { staging } = flow.questions;
   if (staging === undefined) return undefined;

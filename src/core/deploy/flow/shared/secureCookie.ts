@@ -24,7 +24,7 @@ function describeSetUp({ declared }: Deployment) {
   };
 }
 
-/** The checks may see a secure cookie that the file does not name. Addresses that are in the apps' values by now must keep their scheme. */
+/** The checks may see a secure cookie that the file does not name. Addresses that are in the apps' variables by now must keep their scheme. */
 async function followChecks({ plans, display }: Flow, deployment: Deployment, results: readonly Deployed[]) {
   const { request } = deployment;
   const setUp = describeSetUp(deployment);

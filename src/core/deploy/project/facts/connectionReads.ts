@@ -1,4 +1,4 @@
-/** The values that code hands to a client of PostgreSQL or to a library for sessions, whatever their names. */
+/** The environment variables that code hands to a client of PostgreSQL or to a library for sessions, whatever their names. */
 import { ASSIGNMENT, READ } from './indirectReads';
 
 const TAKES_URL = [
@@ -10,7 +10,7 @@ const TAKES_URL = [
 ];
 /** A value that is compared with another, as in `NODE_ENV === 'production' ? a : b`, only chooses what the client gets. */
 const NOT_COMPARED = String.raw`(?!(?:[\w.?]|\(\)){0,120}\s{0,40}[!=]==?\s{0,40}(?![\s=]|undefined|null|""|''))`;
-/** The name of a value that is read in place, or else a variable. */
+/** The name of an environment variable that is read in place, or else a variable of the code. */
 const ARGUMENT = String.raw`\s{0,40}${NOT_COMPARED}(?:${READ}|(?:\w{1,30}\.)?(\w{1,60}))`;
 const AS_URL = new RegExp(`(?:${TAKES_URL.join('|')})${ARGUMENT}`, 'g');
 const OPTIONS =

@@ -1,4 +1,4 @@
-/** The values that code reads through a helper or the tags of a struct, and the defaults that it gives them afterwards. */
+/** The environment variables that code reads through a helper or the tags of a struct, and the defaults that it gives them afterwards. */
 
 interface Found {
   readonly name: string;

@@ -67,7 +67,7 @@ function findWebCount(document: unknown): { count: number; key: string } | undef
   return Number.isInteger(ofRailway) ? { count: Number(ofRailway), key: 'deploy.numReplicas' } : undefined;
 }
 
-/** The names of the values that Render asks its user for, or generates. */
+/** The names of the variables that Render asks its user for, or generates. */
 const findAskedNames = (document: unknown): string[] =>
   valuesAt(document, 'services.*.envVars.*')
     .filter((each) => valuesAt(each, 'sync').includes(false) || valuesAt(each, 'generateValue').includes(true))

@@ -1,4 +1,4 @@
-/** The configuration values that code reads. */
+/** The environment variables that code reads. */
 import { isPublicName } from '../../../model/apps/buildValues';
 import { CONFIGURATION, type Code } from './code';
 import { findConnectionReads, findSessionKeys } from './connectionReads';
@@ -8,7 +8,7 @@ import { once } from './readOnce';
 export interface Read {
   readonly name: string;
   readonly source: string;
-  /** What the code takes if the value is not set. */
+  /** What the code takes if the variable is not set. */
   readonly fallback?: string | undefined;
   readonly isRequired?: boolean | undefined;
   /** The code has no default of any kind. */
@@ -33,7 +33,7 @@ const MAX_READS = 1000;
 /** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
 const IN_PYTHON =
   /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=((?:,\s{1,40})?.{0,500}))/g;
-/** What may stand between a value and its default: a cast, or a call such as `?.trim()`. */
+/** What may stand between a variable and its default: a cast, or a call such as `?.trim()`. */
 const TRIMMED = String.raw`(?: as [\w |]{1,30}\)?)?(?:\?\.(?:trim|replace|split)\([^()\n]{0,30}\)){0,2}`;
 /** The name, what introduces its default, and the default if that is a text. */
 const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow)?(?:<[^()\n]{1,80}>)?)[[(]\s{0,40}["']`;
@@ -125,7 +125,7 @@ function inFile(source: string, text: string): Read[] {
     }));
   if (/\.sh$|entrypoint$/.test(source))
     return source.includes('entrypoint') ? all(new RegExp(String.raw`\$\{?${NAME}`, 'g')) : [];
-  // These files of PHP list the values of every driver, also of those that the app does not use.
+  // These files of PHP list the variables of every driver, also of those that the app does not use.
   if (source.endsWith('.php') && !CONFIGURATION.test(source)) return [];
   if (source.endsWith('.py')) return inPython(source, text);
   return [

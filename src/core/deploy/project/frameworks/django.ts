@@ -62,7 +62,7 @@ function placeholder(name: string): string {
   return name.endsWith('_DSN') ? '' : '0';
 }
 
-/** Assignments that let the settings load during a build. Optional values stay unset, because they may turn on a service such as S3. */
+/** Assignments that let the settings load during a build. Optional variables stay unset, because they may turn on a service such as S3. */
 function placeholdersFor(settings: string): string[] {
   const reads = findPythonReads(settings);
   const names = reads.flatMap(({ name, hasDefault, isRequired }) => {

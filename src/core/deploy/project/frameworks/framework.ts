@@ -8,14 +8,14 @@ import type { Secret } from '../../../model/deploys/generatedSecrets';
 /** How to generate a secret. */
 export { KEY, type Secret } from '../../../model/deploys/generatedSecrets';
 
-/** What a value is in production. `address` is the app's URL, `host` its name, and `hosts` a list of all its names. */
+/** What a variable is in production. `address` is the app's URL, `host` its name, and `hosts` a list of all its names. */
 export type Meaning = Secret | 'address' | 'host' | 'hosts' | { readonly switchTo: string } | Replacement;
 
 /** A choice that works only with one process, and what takes its place. */
 interface Replacement {
   readonly unfit: string;
   readonly fit: string;
-  /** What the app chooses without the value. */
+  /** What the app chooses without the variable. */
   readonly fallback: string;
 }
 
@@ -24,7 +24,7 @@ export interface Note {
   readonly text: string;
   /** The file that says so. Empty if none does. */
   readonly source: string;
-  /** A program, which sees no plan, gets it as a warning of its first deploy. */
+  /** An API caller, which sees no plan, gets it as a warning of its first deploy. */
   readonly isForApiCallers?: boolean;
 }
 
@@ -71,7 +71,7 @@ type Field<T> = T | ((code: Found) => T | undefined);
 export interface Knowledge {
   /** By their exact names. */
   readonly values: Readonly<Record<string, Meaning>>;
-  /** The values that it reads itself, so they are set although no file names them. */
+  /** The variables that it reads itself, so they are set although no file names them. */
   readonly reads: readonly string[];
   /** The user has to supply these. */
   readonly requires: readonly string[];
@@ -89,7 +89,7 @@ export interface Knowledge {
   readonly health: string;
   /** The lines that the user has to edit before the app can run. */
   readonly edits: readonly Note[];
-  /** The same for what fails only at some addresses, so a program's deploy goes on. */
+  /** The same for what fails only at some addresses, so an API caller's deploy goes on. */
   readonly warnings: readonly Note[];
   /** What the app runs without, but should not. */
   readonly advice: readonly Note[];

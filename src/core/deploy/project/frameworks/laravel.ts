@@ -44,7 +44,7 @@ export const laravel: Framework = {
     'DB_USERNAME',
     'DB_PASSWORD',
   ],
-  // A value chooses its database, but the image needs the driver.
+  // A variable chooses its database, but the image needs the driver.
   store: ({ dockerfile, source }) =>
     /pdo[_-]mysql|php[\d.]*-mysql|^FROM php:/im.test(dockerfile) && !dockerfile.includes('pgsql')
       ? { kind: 'other', sign: 'an image without the extension pdo_pgsql', source: 'Dockerfile' }

@@ -12,7 +12,7 @@ function isAtLeast(code: Code, wantedMajor: number, wantedMinor: number): boolea
 }
 
 const hasModes = (code: Code): boolean => isAtLeast(code, 14, 2);
-/** Since version 15.3, the public values are put in by a mode of their own. */
+/** Since version 15.3, the public variables are put in by a mode of their own. */
 const hasModeForValues = (code: Code): boolean => isAtLeast(code, 15, 3);
 
 function buildWithoutPages(code: Code): BuildWithoutPages {
@@ -20,7 +20,7 @@ function buildWithoutPages(code: Code): BuildWithoutPages {
   const [lastStep] = /\bnext build(?: --[\w-]{1,40}){0,9}$/.exec(script) ?? [];
   const takesOption = lastStep !== undefined && postbuild === undefined && ofHeroku === undefined;
   const direct = `npx ${lastStep ?? 'next build'} ${MODE}`;
-  // The standalone server is copied before it gets the public values.
+  // The standalone server is copied before it gets the public variables.
   const isStandalone = Object.values(code.scripts).some((line) => line.includes('.next/standalone'));
   return {
     sign: /Error occurred prerendering page|Failed to collect page data/,

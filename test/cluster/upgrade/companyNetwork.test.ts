@@ -79,7 +79,7 @@ it(`A local cluster of release ${RELEASE} in a company's network`, needsRelease(
     });
     assert.ok(isAnswering);
     assert.deepEqual([...proxy.seen.hosts], [MIRROR]);
-    assert.match(output, /through http:\/\/ann:\*\*\*@/);
+    assert.match(output, /through http:\/\/ann:\[hidden\]@/);
     const onNode = await shell(
       'journalctl; docker inspect $(docker ps -q); docker save $(docker images -q) | grep -a ann: || true',
     );

@@ -60,7 +60,7 @@ export async function testBuildValues(cluster: AppsCluster): Promise<void> {
   assert.match(second.warnings?.join() ?? '', /differ from the last build's: VITE_NEW is new\./);
   assert.equal(await visit(first.address), `200 ${SECOND.length}\n${page.replace('VITE_URL', 'VITE_NEW=new\n$&')}`);
   assert.match(output, /COPY shared \/shared\n#\d+ CACHED/);
-  assert.match(output, /^#\d+ [\d.]+ \*\*\*$/m);
+  assert.match(output, /^#\d+ [\d.]+ \[hidden\]$/m);
   assert.doesNotMatch(output, /first-secret|the-second|two-lines/);
 
   // The ARG shows that the search finds what is in an image. The patterns do not match themselves in the journal.

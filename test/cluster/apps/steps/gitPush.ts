@@ -37,8 +37,8 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     const output = await git('push', remote, 'main');
     assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
     assert.match(output, /No deis\.jsonc describes pushed, so this push sets up no database/);
-    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*uses streamlit, which needs sticky sessions/);
-    assert.equal(/\*{3} (\w{40})/.exec(output)?.[1], (await git('rev-parse', 'HEAD')).slice(0, 40));
+    assert.match(output, /Warning: SQLite[^]* config file \[hidden\][^]*uses streamlit, which needs sticky sessions/);
+    assert.equal(/\[hidden\] (\w{40})/.exec(output)?.[1], (await git('rev-parse', 'HEAD')).slice(0, 40));
     assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');

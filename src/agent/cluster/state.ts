@@ -57,10 +57,10 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     });
   lastParsed = new Map(entries);
   const records = entries.map(([, { record }]) => record);
-  const all = <Schema extends v.GenericSchema>(schema: Schema) =>
+  const all = <Schema extends v.GenericSchema>(schema: Schema): v.InferInput<Schema>[] =>
     entries.flatMap(([, parsed]) => {
       if (parsed.schema === undefined && v.is(schema, parsed.record)) parsed.schema = schema;
-      return parsed.schema === schema ? [parsed.record as v.InferInput<Schema>] : [];
+      return parsed.schema === schema ? [parsed.record] : [];
     });
   const state = {
     turn: all(TurnRecord)[0],

@@ -135,7 +135,7 @@ async function compare(name: string, timed: Case, limitOf?: (caddys: number) => 
   const range = (counts: number[]): string => `${Math.min(...counts).toFixed(1)} to ${Math.max(...counts).toFixed(1)}`;
   const note = `${range(own)}; Caddy: ${median(caddys).toFixed(1)} (${range(caddys)})`;
   const row = { name, value: median(own), unit: 'round trips', limit: limitOf?.(median(caddys)), note };
-  console.error(`${name}: ${row.value.toFixed(1)}, from ${note}`);
+  process.stderr.write(`${name}: ${row.value.toFixed(1)}, from ${note}\n`);
   return row;
 }
 
@@ -164,7 +164,7 @@ if (hasBbr) {
   const large = { roundTripMs: 100, lossPercent: 1, runs: 3, work: download };
   rows.push(await compare('a first page with 1% loss', page, (caddys) => caddys / 2));
   rows.push(await compare('10 MB down with 1% loss', large, (caddys) => caddys / 10));
-} else console.error('This kernel has no BBR, which droplets use. So the rows with loss are skipped.');
+} else process.stderr.write('This kernel has no BBR, which droplets use. So the rows with loss are skipped.\n');
 
 const copies = openCopies(router);
 const withOne = await copies.countInstructions(copies.readConfig('https'), visit);

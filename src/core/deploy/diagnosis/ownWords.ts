@@ -1,6 +1,6 @@
 /** A variable's value may be an ordinary word, but hiding it in our own sentences would protect nothing, and would spoil them. */
 import { isDeployFailure } from '../../model/deploys/deployFailure';
-import { messageOf } from '../../model/errors';
+import { ClusterError } from '../../model/errors';
 
 export interface OwnWords {
   /** These quote nothing. */
@@ -16,7 +16,9 @@ const LEAD = /^[^:"\n]{10,200}?(?:\.(?= |$)|(?=[:"]))/;
 export function ownWordsOf(error: unknown): OwnWords {
   if (!isDeployFailure(error)) return {};
   const { step, advice, nextStep } = error;
-  const lead = step === undefined ? undefined : LEAD.exec(messageOf(error.cause ?? error))?.[0];
+  const cause = error.cause ?? error;
+  // eslint-disable-next-line local/no-reading-messages -- Agents of every version send such a report as one text.
+  const lead = step !== undefined && ClusterError.is(cause) ? LEAD.exec(cause.message)?.[0] : undefined;
   return { advice, plain: [nextStep ?? [], lead ?? []].flat() };
 }
 

@@ -2,7 +2,7 @@
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 
-/** It needs root, and the whole computer for about eight minutes. */
+/** It needs root, and the whole computer for about twelve minutes. */
 export const isOnRequest = true;
 
 export async function measure() {

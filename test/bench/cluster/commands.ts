@@ -131,13 +131,13 @@ const inSeconds = (name: string, times: number[], recorded: number) => ({
   margin: 2,
 });
 const rows = [
-  ...ratio('console: the prompt', partOf('prompt'), { recorded: 1.5 }, s, 'ssh and docker run'),
-  ...ratio('console: a typed key', partOf('key'), { recorded: 2 }, ms, 'ssh and docker run'),
-  ...ratio('pg:psql: one query', queries, { recorded: 3 }, s, 'ssh and psql'),
-  ...ratio(`pg:psql: ${STATEMENTS} queries`, scripts, { recorded: 3 }, s, 'ssh and psql'),
-  ...ratio('a staging copy', stagings, { recorded: 1 }, s, 'a first deploy'),
-  inSeconds('maintenance:on, until the worker has ended', closings.on, 1),
-  inSeconds('maintenance:off, until the worker runs', closings.off, 4),
+  ...ratio('console: the prompt', partOf('prompt'), { recorded: 1.6 }, s, 'ssh and docker run'),
+  ...ratio('console: a typed key', partOf('key'), { recorded: 3.9 }, ms, 'ssh and docker run'),
+  ...ratio('pg:psql: one query', queries, { recorded: 5.1 }, s, 'ssh and psql'),
+  ...ratio(`pg:psql: ${STATEMENTS} queries`, scripts, { recorded: 4.9 }, s, 'ssh and psql'),
+  ...ratio('a staging copy', stagings, { recorded: 0.69 }, s, 'a first deploy'),
+  inSeconds('maintenance:on, until the worker has ended', closings.on, 2.7),
+  inSeconds('maintenance:off, until the worker runs', closings.off, 5.7),
 ];
 // The nodes end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

@@ -47,8 +47,8 @@ function idle(name: string, { nodes }: typeof few, recorded: number) {
 const rows = [
   grown('one changed line with 40 apps', 'seconds', { limit: 1.1 }),
   grown('one changed line with 40 apps: processor time', 'processorSeconds', {}),
-  idle('an idle node with 4 apps', few, 3.7),
-  idle('an idle node with 40 apps', many, 6),
+  idle('an idle node with 4 apps', few, 3.6),
+  idle('an idle node with 40 apps', many, 6.7),
 ];
 // The nodes end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

@@ -164,13 +164,17 @@ function detach(stream: Stream, title: string) {
       });
     dropped = 0;
   };
+  /** Whether the next line is left out. Ask before hiding it, which takes about a second for each megabyte. */
+  const dropsLine = (): boolean => {
+    const isUnread = isStalled || stream.signal.aborted;
+    if (isUnread) dropped += 1;
+    return isUnread;
+  };
   return {
     reportDropped,
+    dropsLine,
     send({ text }: { readonly text: string }): void {
-      if (isStalled) {
-        dropped += 1;
-        return;
-      }
+      if (dropsLine()) return;
       reportDropped();
       stream.send({ event: 'output', text });
     },
@@ -228,7 +232,7 @@ export async function runReleaseCommand(
   const kept = new LastLines();
   const last = kept.lines;
   const onLine = (text: string): void => {
-    shown.add({ text });
+    if (!detached.dropsLine()) shown.add({ text });
     kept.add(text);
   };
   const failed = (how: string) =>

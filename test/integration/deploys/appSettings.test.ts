@@ -61,7 +61,7 @@ describe('The setting Paths', () => {
       [at('/api', 'shop'), /itself/],
       [at('/api', 'later'), /no app named later/],
       [['/api'], /must be a list such as/],
-      [[null], /"prefix" must be/],
+      [[null], /must be a list such as/],
     ];
     for (const [given, message] of refusals) await assert.rejects(set({ paths: given }), message);
     assert.deepEqual(settings().paths, []);

@@ -20,13 +20,18 @@ export interface Machine {
 
 const START = Date.UTC(2027, 0, 1);
 
+/** A test may have several systems. Each replaces the functions of the one before, so they are undone together, the last one first. */
+const undoOfTests = new WeakMap<TestContext, (() => void)[]>();
+
 export class FakeSystem<M extends Machine> {
   #elapsed = 0;
   readonly #timers = new Set<{ readonly due: number; readonly machine: M; readonly fire: () => void }>();
   readonly #current = new AsyncLocalStorage<M>();
-  readonly #undo: (() => void)[] = [];
+  readonly #undo: (() => void)[];
 
   constructor(test: TestContext) {
+    this.#undo = undoOfTests.get(test) ?? [];
+    undoOfTests.set(test, this.#undo);
     this.#set(Date, 'now', () => START + this.#elapsed);
     this.#set(performance, 'now', () => this.#elapsed);
     this.#replaceTimers();
@@ -45,7 +50,7 @@ export class FakeSystem<M extends Machine> {
     test.after(async () => {
       // The agent's loops never end. After this turn they all wait for a fake timer, so none can reach the real system.
       await setImmediate();
-      for (const undo of this.#undo) undo();
+      for (const undo of this.#undo.splice(0).reverse()) undo();
       syncBuiltinESMExports();
       this.#current.disable();
     });

@@ -95,7 +95,7 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     assert.equal(await visit(address), '200 tagged');
     assert.match(
       await pushStale('-oforce'),
-      /Warning: This push does not contain.*replaces v3[^]*Released v4[^]*exit 0$/,
+      /Warning: This push does not contain.*pushed as v3[^]*Released v4[^]*exit 0$/,
     );
     // The later pushes must have that commit.
     assert.match(await git('merge', '--allow-unrelated-histories', '--no-edit', other), /exit 0$/);

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { notFound } from '../../core/model/errors';
 import { appPortOf, blockOf, gitPortOf, LOOPBACK } from './addresses';
@@ -23,6 +24,9 @@ const GIT = 'git';
 
 /** Another program may have taken the port for git push. Add Git Remote says so. */
 const ignoreTakenPort = ignoring(/port|address/i);
+
+/** Two calls at once would both find no container, and Docker would refuse its name to the second. */
+const inTurn = pLimit(1);
 
 interface Front {
   readonly tag: string;
@@ -52,7 +56,7 @@ export async function ensureGitFront(
 ): Promise<{ host: string; port: number }> {
   const { block, image } = await readPlace(docker, tag, blockOf(nodeAddress), signal);
   const published = gitPortOf(block);
-  await ensure(docker, { tag, kind: GIT, image, published, config: gitConfig(port) }, signal);
+  await inTurn(() => ensure(docker, { tag, kind: GIT, image, published, config: gitConfig(port) }, signal));
   return { host: LOOPBACK, port: published };
 }
 

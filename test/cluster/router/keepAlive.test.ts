@@ -42,7 +42,7 @@ async function openConnection(t: TestContext, { address }: TestRouter, client: t
 }
 
 describe("A router's idle connections", { timeout: 300_000 }, () => {
-  it('stay open for a click after 50 seconds, but not for ever', async (t) => {
+  it('stay open for a click after 50 seconds, but not indefinitely', async (t) => {
     const router = await startRouter(t, await buildFastClock());
     await router.serve([routeOf('shop', await startProcesses(t, 1))], { tls });
     const session = router.connectHttp2(HOST);

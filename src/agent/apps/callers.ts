@@ -7,7 +7,7 @@ import { noSuchApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import { readState, type State } from '../cluster/state';
 import { findOlderAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
-import { waitForRouters } from '../router/waitForRouters';
+import { describeLateRouters, waitForRouters } from '../router/waitForRouters';
 import type { Agent } from './agent';
 import { withLock } from './changes/change';
 import { appsOfSite } from './releases/keptPlans';
@@ -46,8 +46,7 @@ export async function setCallers(
       callers === undefined ||
       others.every((each) => callers.includes(each.name) === mayCall(state.apps, each, target)),
   );
-  const warnings = late.length === 0 ? [] : [`These routers don't serve the change yet: ${late.join(', ')}.`];
-  return { warnings };
+  return { warnings: describeLateRouters(late) };
 }
 
 /** Why other sites may still reach an app, in whole sentences. It is the same for all apps of the cluster. */

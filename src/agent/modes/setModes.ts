@@ -14,7 +14,7 @@ import { ownAddresses } from '../git/addresses';
 import { describeJobs } from '../jobs/definitions/describeJobs';
 import { OWNER_PATH } from '../router/gateRules';
 import { gateChangedAt, newKey } from '../router/gates';
-import { waitForRouters } from '../router/waitForRouters';
+import { describeLateRouters, waitForRouters } from '../router/waitForRouters';
 import type { Stream } from '../stream';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from '../apps/agent';
@@ -75,7 +75,7 @@ async function waitForGates({ peers }: Agent, apps: readonly AppRecord[]): Promi
     ),
   );
   const routers = [...new Set(late.flat())];
-  return routers.length === 0 ? [] : [`These routers don't serve the change yet: ${routers.join(', ')}.`];
+  return describeLateRouters(routers);
 }
 
 /** The leader stops them. A migration may follow, so the user must know what still runs. */

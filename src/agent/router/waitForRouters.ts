@@ -19,3 +19,7 @@ export async function waitForRouters(
   );
   return late.flat();
 }
+
+/** The warning for the routers that `waitForRouters` has named, if there are any. */
+export const describeLateRouters = (late: readonly string[]): string[] =>
+  late.length === 0 ? [] : [`These routers don't serve the change yet: ${late.join(', ')}.`];

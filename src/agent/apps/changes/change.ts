@@ -9,7 +9,7 @@ import { readRelease, storeRelease, type ReleaseData } from '../../cluster/relea
 import { patiently } from '../../docker/api';
 import { AgentError, hasCode, messageOf } from '../../errors';
 import { routedSettings, settingsForRouters } from '../../router/routes';
-import { waitForRouters } from '../../router/waitForRouters';
+import { describeLateRouters, waitForRouters } from '../../router/waitForRouters';
 import type { Stream } from '../../stream';
 import { log, now, SECOND, sleep } from '../../system/timing';
 import type { Agent } from '../agent';
@@ -275,6 +275,5 @@ async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Pr
     ({ ids, settings = wanted }) =>
       settings === wanted && ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
   );
-  if (late.length > 0)
-    stream.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });
+  for (const text of describeLateRouters(late)) stream.send({ event: 'warning', text });
 }

@@ -5,7 +5,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { approverOfApi, NO_CONSENT } from '../../../src/core/model/gate';
 import { runCommand } from '../../../src/core/ssh/command';
+import { connectionFor } from '../../../src/core/ssh/nodes';
 import { installCommand, PORTS, UPLOAD_COMMAND } from '../../../src/protocol';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
 import { eventually } from '../../cluster/rig/eventually';
@@ -40,7 +42,9 @@ const median = (values: readonly number[]): number => values.toSorted((a, b) => 
 const [machine = assert.fail()] = await bareNodes('benchchecks', 1);
 const rows = await withLogin(dialer, machine, async (connection) => {
   const port = publishedPorts(machine.address).get(PORTS.router) ?? assert.fail();
-  const node = new SingleNode(connection, { host: LOOPBACK, port });
+  // Each change that ends a process erases its SQLite database.
+  const approver = approverOfApi({ ...NO_CONSENT, lifted: ['erasesFiles'] }, () => undefined);
+  const node = new SingleNode(connectionFor(connection, { approver }), { host: LOOPBACK, port });
 
   async function measureIdle(folder: string) {
     await runCommand(connection, UPLOAD_COMMAND, { stdin: readFileSync(`${folder}/agent.cjs`, 'utf8') });

@@ -30,7 +30,7 @@ export async function showQuorum(t, { page }) {
     await ui.answerDialog(page, 'Power Off');
 
     await told(/^.*deis-\d off$/);
-    await told(/database moved to deis-\d after (about )?\d+/);
+    await told(/database moved to deis-\d (after|after about|within) \d+/);
     await headline('4 of 5 up · 1 more may fail');
     await enter('button', /powered off/);
     await ui.acceptDefault(page, /^deis-\d: powered off/);
@@ -85,7 +85,7 @@ export async function showQuorum(t, { page }) {
       assert.ok(before > 0);
       await ui.reloadWindow(page);
       await entries.nth(before - 1).waitFor({ state: 'attached' });
-      await told(/database moved to deis-\d after (about )?\d+/);
+      await told(/database moved to deis-\d (after|after about|within) \d+/);
       // The power-off of the second test is an old line.
       assert.doesNotMatch(await quorum().locator('.news [role=status]').textContent(), /deis-\d off/);
     },

@@ -3,12 +3,18 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { listObjects } from '../../../../src/agent/folders/bucket';
 import { LOCAL_VOLUME } from '../../../../src/core/model/data/folders';
+import { approverOfApi, NO_CONSENT } from '../../../../src/core/model/gate';
 import { deploy, siteOf } from '../../apps/apps';
 import { GALLERY, GALLERY_SOURCE, MEDIA } from '../../observers/uploads';
 import { eventually } from '../../rig/eventually';
 import { context } from '../../rig/window';
 import { runInApp, subtestsOf } from '../cluster';
 import { NOTES, type FolderApps } from './folderApps';
+
+const erasingData = {
+  ...context,
+  approver: approverOfApi({ ...NO_CONSENT, lifted: ['erasesFiles'] }, () => undefined),
+};
 
 export async function testAddingFolders(parent: TestContext, folderApps: FolderApps) {
   const { cluster, relay, place, add, shell, onAll, worksEverywhere } = folderApps;
@@ -43,8 +49,15 @@ export async function testAddingFolders(parent: TestContext, folderApps: FolderA
       .finally(() => shell('data-2', `mount --bind /kept ${LOCAL_VOLUME}`));
   });
 
+  await step("a folder does not erase an upload on a process's disk without consent", async () => {
+    await assert.rejects(add(), /erases what the processes of gallery have written .*\/app\/media/);
+  });
+
   await step('a file that one process has stored is there for the next request, as a plain object', async () => {
-    const [{ warnings }] = await Promise.all([add(), add({ app: NOTES, path: '/data', storage: { kind: 'volume' } })]);
+    const [{ warnings }] = await Promise.all([
+      add({}, erasingData),
+      add({ app: NOTES, path: '/data', storage: { kind: 'volume' } }),
+    ]);
     assert.doesNotMatch(warnings.join(), /hides/);
     assert.match(await runInApp(cluster, GALLERY, 'find media -type f'), /logo\.png$/);
     await worksEverywhere();

@@ -29,11 +29,11 @@ export async function prepareFolderApps(story: TestContext, cluster: OpenCluster
   const [first = '', second = ''] = routers;
   const place = { ...relay.bucket, url: `${relay.bucket.url}/shared-folders/${GALLERY}`, region: 'us-east-1' };
 
-  const add = (changes: Partial<FolderRequest> = {}) =>
+  const add = (changes: Partial<FolderRequest> = {}, on = context) =>
     folders.add(
       id,
       { app: GALLERY, path: MEDIA, storage: { kind: 'bucket', bucket: relay.bucket }, inherit: false, ...changes },
-      context,
+      on,
     );
   const shell = (node: string, script: string) => cluster.onNode(node, 'sudo', 'sh', '-c', script);
   const onAll = (script: string) => Promise.all(nodes.map(({ name }) => shell(name, script)));

@@ -1,10 +1,11 @@
 /** Restores on the cluster that has taken the backups. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { OperationContext } from '../../../../src/core/model/cluster/requests';
 import { folderOf } from '../../apps/apps';
 import { sqlAsApp, sqlOn, waitForDatabase } from '../../rig/database';
 import { eventually } from '../../rig/eventually';
-import { context } from '../../rig/window';
+import { context, keepingWork } from '../../rig/window';
 import { subtestsOf } from '../cluster';
 import type { OldCluster } from './oldCluster';
 import { cancelAt, SITE, siteOn } from './site';
@@ -58,10 +59,12 @@ export async function testRestoreInFailover({ cluster }: OldCluster) {
   const waiting = await backups.loadRestore(id, app, { source, title: 'a text' }, context);
   assert.ok('id' in waiting);
   const { basis } = await operator.ask(id, 'databases', 'reviewRestore', { app, id: waiting.id }, context);
-  const finish = () => operator.ask(id, 'databases', 'finishRestore', { app, id: waiting.id, basis }, context);
+  const finish = (on: OperationContext) =>
+    operator.ask(id, 'databases', 'finishRestore', { app, id: waiting.id, basis }, on);
+  await assert.rejects(finish(context), /shop has scheduled jobs and workers/);
 
   const slow = fileWith('CREATE TABLE entries (body text); SELECT pg_sleep(300);');
-  const failing = assert.rejects(backups.restore(id, app, slow, context));
+  const failing = assert.rejects(backups.restore(id, app, slow, keepingWork));
   const SLEEPING = "SELECT usename FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
   await eventually(async () => assert.equal(await sqlOn(cluster, primary, SLEEPING), 'app__shop_cache'), 60_000);
   await operator.nodes.power(id, primary, 'power_off', context);
@@ -72,7 +75,7 @@ export async function testRestoreInFailover({ cluster }: OldCluster) {
 
   const LEFT = "SELECT datname FROM pg_database WHERE datname ~ '^deis_restore'";
   await eventually(async () => assert.equal(await sqlOn(cluster, next.primary, LEFT), ''), 120_000, 2_000);
-  await eventually(async () => assert.deepEqual(await finish(), { isSwitched: true }), 120_000, 2_000);
+  await eventually(async () => assert.deepEqual(await finish(keepingWork), { isSwitched: true }), 120_000, 2_000);
   assert.match(await rows(), /waited/);
   await backups.restore(id, app, { kind: 'undo' }, context);
   assert.match(await rows(), /cached/);

@@ -74,8 +74,9 @@ it('Apps are operated from a terminal', { timeout: 1_500_000 }, async (story) =>
     assert.ok(!log.includes(MAIL_KEY));
   }
 
+  /** It goes back two releases, so MAIL_KEY would stay without the flag. */
   async function rollBackTo(release: string, page: string): Promise<void> {
-    assert.match(stdoutOf(await deis('rollback', '-a', 'shop', release)), /^Rolled shop back/);
+    assert.match(stdoutOf(await deis('rollback', '-a', 'shop', release, '--restore-variables')), /^Rolled shop back/);
     assert.equal(await visit(address), `200 ${page}`);
     const [newest] = JSON.parse(stdoutOf(await deis('releases', '--json'))) as { summary: string; by: string }[];
     assert.equal(newest?.summary, `Roll back to ${release}`);

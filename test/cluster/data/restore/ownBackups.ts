@@ -61,7 +61,7 @@ export async function testRestoreInFailover({ cluster }: OldCluster) {
   const { basis } = await operator.ask(id, 'databases', 'reviewRestore', { app, id: waiting.id }, context);
   const finish = (on: OperationContext) =>
     operator.ask(id, 'databases', 'finishRestore', { app, id: waiting.id, basis }, on);
-  await assert.rejects(finish(context), /shop has scheduled jobs and workers/);
+  await assert.rejects(finish(context), /shop has scheduled jobs.* workers\./);
 
   const slow = fileWith('CREATE TABLE entries (body text); SELECT pg_sleep(300);');
   const failing = assert.rejects(backups.restore(id, app, slow, keepingWork));

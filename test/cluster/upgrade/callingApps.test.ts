@@ -1,4 +1,4 @@
-/** The last release in which every app could call every other one is updated while its apps do so. */
+/** The last release in which every app could call every other one is updated while its apps do so. It also has a staging copy. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { INTERNAL_ROUTER } from '../../../src/protocol/router';
@@ -10,6 +10,7 @@ import { runSteps } from '../rig/steps.mjs';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 import { underRequests } from '../setup/underRequests';
 import { buildRelease, needsRelease, VERSION_0_10 } from './builds';
+import { COPY, ORIGINAL, setUpStagingCopy } from './stagingCopy';
 
 const USER = 'calling-apps';
 
@@ -41,7 +42,7 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
   const { id } = await old.clusters.create(swarmSpec('calling', { instances: 3 }), context);
   await deploy(openCluster(old, id), 'api', folderOf(API));
   await deploy(openCluster(old, id), 'site', folderOf(CALLER));
-  old.dispose();
+  const staging = await setUpStagingCopy(openCluster(old, id)).finally(() => old.dispose());
 
   const operator = await openOperator(USER);
   story.after(() => operator.clusters.destroy(id, context).finally(() => operator.dispose()));
@@ -72,6 +73,15 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
         await onAll('docker rm -f mine');
       },
     },
+    certificate: { title: "still serves the owner's certificate", run: () => staging.assertCertificateIsServed() },
+    key: { title: 'keeps a key limited to its app', run: () => staging.assertKeyIsLimited() },
+    copy: {
+      title: 'keeps the password and the paused worker of a staging copy, also after a push with that key',
+      async run() {
+        await staging.assertCopyIsProtected(cluster);
+        await staging.assertCopyIsPushed(cluster);
+      },
+    },
     newApp: {
       title: 'isolates a new app from the running processes, and them from it',
       async run() {
@@ -87,7 +97,9 @@ it('A cluster of 0.10.0 whose apps call each other', needsRelease(VERSION_0_10),
       title: 'reports the processes from before the update, until they are replaced',
       async run() {
         const gaps = async () => (await readReports(cluster)).map(({ isolationGaps }) => isolationGaps);
-        assert.deepEqual(await gaps(), Array(3).fill({ oldProcesses: ['api', 'site'] }));
+        // Their processes are on only some of the nodes.
+        for (const app of [COPY, ORIGINAL]) await operator.apps.destroy(id, app, context);
+        await eventually(async () => assert.deepEqual(await gaps(), Array(3).fill({ oldProcesses: ['api', 'site'] })));
         await Promise.all(['api', 'site'].map((app) => operator.apps.setConfig(id, app, { AGAIN: '1' }, context)));
         await eventually(async () => assert.deepEqual(await gaps(), [undefined, undefined, undefined]));
         assert.deepEqual(await from('site', call('api.internal')), ['rows']);

@@ -29,6 +29,7 @@ const STORED = {
   '2c8aa64e': 'deis-ks8nb',
   '824047bc': 'deis-u9x28',
   '08efec19': 'deis-tqgdu',
+  d54e193c5: 'deis-v2h42',
 };
 /** The archives of the later versions also hold an administrator, an app, its history and an access file. */
 const WITHOUT_APPS = ['1580104', '3ca45e4'];

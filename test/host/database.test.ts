@@ -31,9 +31,9 @@ const cluster = {
 } as unknown as ClusterSnapshot;
 const NEW: DatabasePlan = {
   app: 'shop',
-  further: [],
+  additional: [],
   existing: undefined,
-  hasOwnValue: false,
+  hasOwnVariable: false,
   appExists: true,
   isDeployed: false,
 };
@@ -55,7 +55,7 @@ describe('The commands for databases', () => {
         void done.push({ setUrlScheme: { app, scheme } }),
       plan: async (_id: string, _app: string, _signal: unknown, names: string[] = []) => ({
         ...plan,
-        further: names.map((name) => ({ app: `shop.${name}`, existing: undefined, hasOwnValue: false })),
+        additional: names.map((name) => ({ app: `shop.${name}`, existing: undefined, hasOwnVariable: false })),
       }),
       read: async () => ({ databases: [{ app: 'shop', state: 'attached', sizeBytes: 2 ** 23 }] }),
       add: async (_id: string, _app: string, _context: unknown, choices: object) =>
@@ -77,7 +77,7 @@ describe('The commands for databases', () => {
     databaseCommands[`deis.database.${name}`]?.(services, readCall(argument));
 
   it("Add Database takes over old data and replaces the user's value only after a confirmation of each", async () => {
-    plan = { ...NEW, existing: 'kept', hasOwnValue: true };
+    plan = { ...NEW, existing: 'kept', hasOwnVariable: true };
     const { shown } = stub(answerBoxes(undefined, 'Use Existing Data', undefined, 'Use Existing Data', 'Replace'));
     await run('add');
     await run('add');
@@ -87,7 +87,7 @@ describe('The commands for databases', () => {
     for (const { text } of shown.slice(0, 3)) assert.match(text, /shop on deis/);
   });
 
-  it('Add Database asks for further names once the app has a database, and takes them from a program', async () => {
+  it('Add Database asks for additional names once the app has a database, and takes them from a program', async () => {
     plan = { ...NEW, existing: 'attached' };
     stub(answerBoxes('cache, queue cable'));
     await run('add');

@@ -8,7 +8,7 @@ import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall } from '../../src/ui/target';
-import { describeHttps, updateValuesRows } from '../../src/ui/https/appHttps';
+import { describeHttps, updateVariablesRows } from '../../src/ui/https/appHttps';
 import { domainsRow } from '../../src/ui/router/domainsRow';
 import { DEIS } from '../software';
 import { answerBoxes } from './window';
@@ -52,7 +52,7 @@ describe('HTTPS in the window', () => {
       removeCertificate: () => assert.fail(),
       findProblem: () => undefined,
       isOnInternet: () => true,
-      findPlainValues: () => Promise.resolve({}),
+      findHttpVariables: () => Promise.resolve({}),
       readTerms: () => Promise.resolve(TERMS),
       enable: (_id, authority) =>
         hasCertificates && authority.replaceCertificates !== true
@@ -117,7 +117,7 @@ describe('HTTPS in the window', () => {
     assert.deepEqual(describeHttps(cluster, app), [`no HTTPS at ${certificates[0]?.domain}`]);
     assert.deepEqual(describeHttps(cluster, { ...app, certificates: certificates.slice(1) }), []);
     assert.deepEqual(describeHttps({ ...cluster, provider: 'local' }, app), []);
-    const [row] = updateValuesRows(cluster, { ...app, plainValues: ['URL'] });
+    const [row] = updateVariablesRows(cluster, { ...app, plainValues: ['URL'] });
     assert.equal(row?.facts.command?.command, 'deis.app.updateValues');
   });
 

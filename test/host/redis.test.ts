@@ -47,7 +47,7 @@ describe('The commands for Redis', () => {
 
   const core = {
     redis: {
-      plan: async (): Promise<AppBeforeRedis> => ({ app: 'shop', existing: 'kept', hasOwnValue: true }),
+      plan: async (): Promise<AppBeforeRedis> => ({ app: 'shop', existing: 'kept', hasOwnVariable: true }),
       add: async (_id: string, _app: string, _context: unknown, choices: object) => done.push(choices),
       set: async (_id: string, _app: string, settings: object) => done.push(settings),
       destroy: async () => done.push('destroyed'),

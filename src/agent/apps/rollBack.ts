@@ -13,9 +13,9 @@ import type { Stream } from '../stream';
 import type { Agent } from './agent';
 import { withChanges } from './changes/appChanges';
 import { changeApp } from './changes/change';
-import { withoutReplacedValues } from './values/databaseValues';
+import { withoutReplacedVariables } from './variables/databaseVariables';
 import { otherAppsOf } from './releases/keptPlans';
-import { warnOfReplacedRedis } from './values/redisValue';
+import { warnOfReplacedRedis } from './variables/redisVariable';
 import { runsInRollBack } from './changes/releaseCommand';
 import { listFileSecrets, withRelease, warnOfTypes } from './releases/releases';
 
@@ -52,8 +52,8 @@ const isSetByHand = ({ config, build }: ReleaseData, name: string): boolean =>
  * Going back more than one release could bring back a leaked secret, so what someone has set or removed by hand is `kept` too.
  */
 function planRollBack(app: AppRecord, now: ReleaseData, stored: ReleaseData, request: Input<'previewRollBack'>) {
-  const current = withoutReplacedValues(app, now);
-  const earlier = withoutReplacedValues(app, stored);
+  const current = withoutReplacedVariables(app, now);
+  const earlier = withoutReplacedVariables(app, stored);
   const formerSecrets = listFileSecrets(now);
   const added = (formerSecrets ?? []).filter((name) => !Object.hasOwn(earlier.config, name));
   const restoresAll = request.restoreVariables === true || request.version === app.releases[1]?.version;

@@ -75,8 +75,8 @@ export async function describeWithoutImage(state: State, app: AppRecord): Promis
     tableHashes: app.tableHashes,
     domains: domainsOfApp(state, name),
     certificates: await readInstalled(state, name),
-    databases: [...urlsOf(app)].map(([further, url]) => {
-      const id = databaseIdOf(name, further);
+    databases: [...urlsOf(app)].map(([additional, url]) => {
+      const id = databaseIdOf(name, additional);
       return { id, lifetime: lifetimeOf(state, id), scheme: schemeOf(url) };
     }),
     redis: store && { memoryMb: store.memoryMb, isCache: store.isCache, hasSnapshot: !store.isCache },

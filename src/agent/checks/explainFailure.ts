@@ -5,18 +5,18 @@ import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
 import { lacksConnection } from '../../core/deploy/diagnosis/serviceRules';
 import { FAILING_PATH } from '../../core/model/apps/checks';
 import { hideInCause } from '../../core/hiding/hideInCause';
-import type { NamedValue } from '../../core/hiding/hideValues';
+import type { EnvVariable } from '../../core/hiding/hideValues';
 import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs/logs';
-import { printerOf } from '../apps/values/hideOutput';
+import { printerOf } from '../apps/variables/hideOutput';
 import type { AppRecord } from '../cluster/appRecord';
 import { readTroubles } from '../cluster/peers';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';
 import { hideTokens, isToken } from '../../core/hiding/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
-import { factsOf } from '../apps/values/appFacts';
+import { factsOf } from '../apps/variables/appFacts';
 import { nameRequest } from './failingPaths';
 
 /** How far from its request a line may be. The wide margin is for loggers that buffer, and for clocks that differ. */
@@ -45,7 +45,7 @@ async function describeCause(
   const tokens = path
     .split('/')
     .filter(isToken)
-    .map((token): NamedValue => ['', token]);
+    .map((token): EnvVariable => ['', token]);
   const { hide } = printerOf(state, app, await readRelease(app.releases[0]), tokens);
   const hideInQuote = (text: string): string =>
     hide(text.replaceAll(QUERY, '')).replaceAll(

@@ -9,7 +9,7 @@ import * as rules from './dataRules';
 import { ImageFiles } from './imageFiles';
 
 /** For one scan of one process. */
-const LOOKED_AT = { entries: 10_000, ofFolder: 1_000 } as const;
+const SCAN_LIMITS = { entries: 10_000, ofFolder: 1_000 } as const;
 const KEPT_IMAGES = 20;
 
 /** `holdsCode`: the folder is the app's working directory, or above it. `type` is that of the process, from agent 11 on. */
@@ -143,7 +143,7 @@ const MAX_FOUND = 100;
 /** Gives the data of known formats, and adds all other data to `others`. Afterwards, the `budget` says whether something was left out. */
 export async function findData(
   disk: Disk,
-  budget: Budget = { ...LOOKED_AT },
+  budget: Budget = { ...SCAN_LIMITS },
   others?: string[],
 ): Promise<WrittenData[]> {
   const skips = (folder: string): boolean => folder.length > MAX_SUBJECT || rules.holdsNoData(folder, disk.workDir);
@@ -171,7 +171,7 @@ export async function findOwnData(processes: readonly OwnProcess[], withOthers =
   for (const process of processes) {
     const disk = await readDiskOf(process);
     if (disk === undefined) continue;
-    const budget = { ...LOOKED_AT, isExceeded: false };
+    const budget = { ...SCAN_LIMITS, isExceeded: false };
     const files = withOthers ? [] : undefined;
     const { type } = process;
     found.push(...(await findData(disk, budget, files)).map((each) => ({ ...each, type })));

@@ -1,33 +1,33 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { buildHider, proxyHider } from '../../core/hiding/hideInBuild';
-import { resolvePublicValues } from '../../core/deploy/source/publicValues';
-import { findUses, namesOf, namesWithDefault, secretsOf } from '../../core/deploy/dockerfile/buildValues';
-import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/apps/buildValues';
+import { resolvePublicVariables } from '../../core/deploy/source/publicVariables';
+import { findUses, namesOf, namesWithDefault, secretsOf } from '../../core/deploy/dockerfile/buildVariables';
+import { ALL_PUBLIC, isPublicName, mayReachBuild, type VariableUse } from '../../core/model/apps/buildVariables';
 import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
-import { comparePublicValues } from './keptPublicValues';
+import { comparePublicVariables } from './keptPublicVariables';
 import { buildsPage, withAddresses } from './undeclaredAddresses';
 
-type Values = Readonly<Record<string, string>>;
+type Variables = Readonly<Record<string, string>>;
 
-export interface AppValues {
-  readonly config: Values;
+export interface AppVariables {
+  readonly config: Variables;
   /** The app's setting. */
   readonly listed: readonly string[];
-  readonly fromFiles: Values;
+  readonly fromFiles: Variables;
   /** Those of the last build. */
-  readonly publicHashes?: Values | undefined;
+  readonly publicHashes?: Variables | undefined;
 }
 
 export interface BuildInputs {
   /** Instructions keep their line numbers. */
   readonly dockerfile: string;
   readonly flags: readonly string[];
-  readonly env: Values;
-  readonly publicHashes: Values;
+  readonly env: Variables;
+  readonly publicHashes: Variables;
   /** For the build's output. They show no value. */
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
@@ -42,10 +42,10 @@ const RESERVED =
 const STAMP_KEY = randomBytes(32);
 
 /** @throws AgentError invalidInput */
-export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs {
+export function planBuildInputs(dockerfile: string, app: AppVariables): BuildInputs {
   const { config, listed, fromFiles } = app;
   const instructions = parseDockerfile(dockerfile);
-  const values = { ...config, ...resolvePublicValues(fromFiles, config, LIMITS.configValue) };
+  const values = { ...config, ...resolvePublicVariables(fromFiles, config, LIMITS.configValue) };
   const isConfigured = (name: string): boolean => Object.hasOwn(config, name);
   const all = findUses(
     instructions,
@@ -74,8 +74,8 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
 
   const lacking = namesOf(allowed).filter((name) => !passed.includes(name));
   const { notes, warnings } = describe(instructions, app, all, passed, lacking);
-  const inPages = Object.fromEntries(passed.filter(isPublicName).map((name) => [name, values[name] ?? '']));
-  const compared = comparePublicValues(inPages, app.publicHashes);
+  const inFrontEnd = Object.fromEntries(passed.filter(isPublicName).map((name) => [name, values[name] ?? '']));
+  const compared = comparePublicVariables(inFrontEnd, app.publicHashes);
   return {
     dockerfile: withUses(completed.dockerfile, uses, values),
     flags: [...new Set(flags)],
@@ -88,7 +88,7 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
 }
 
 /** The docker command itself fetches the tokens of registries, so it needs the proxy too. A step may print the proxy's password. */
-export function withProxy(inputs: BuildInputs, proxy: Values): BuildInputs {
+export function withProxy(inputs: BuildInputs, proxy: Variables): BuildInputs {
   const hide = proxyHider(Object.values(proxy));
   return {
     ...inputs,
@@ -113,8 +113,8 @@ export function withIsolation(inputs: BuildInputs, app: string, clusterSecret: s
 /** Says what the build gets, and why it does not get the rest. The `lacking` names are allowed, but have no value. */
 function describe(
   instructions: readonly Instruction[],
-  { config, listed, fromFiles }: AppValues,
-  all: readonly ValueUse[],
+  { config, listed, fromFiles }: AppVariables,
+  all: readonly VariableUse[],
   passed: readonly string[],
   lacking: readonly string[],
 ): Pick<BuildInputs, 'notes' | 'warnings'> {
@@ -156,10 +156,11 @@ function describe(
  * Declares the public names. BuildKit's cache ignores the value of a secret but not its id, so a step with secrets also gets a mount
  * whose id follows their values. No secret has that id, so nothing is mounted.
  */
-function withUses(dockerfile: string, uses: readonly ValueUse[], values: Values): string {
+function withUses(dockerfile: string, uses: readonly VariableUse[], values: Variables): string {
   const lines = dockerfile.split('\n');
   for (const line of new Set(uses.map((use) => use.line))) {
-    const namesBy = (by: ValueUse['by']): string[] => namesOf(uses.filter((use) => use.line === line && use.by === by));
+    const namesBy = (by: VariableUse['by']): string[] =>
+      namesOf(uses.filter((use) => use.line === line && use.by === by));
     const secrets = namesBy('secret').map((name) => [name, values[name]]);
     const stamp = createHmac('sha256', STAMP_KEY).update(JSON.stringify(secrets)).digest('hex').slice(0, 16);
     const words = secrets.length > 0 ? [`--mount=type=secret,id=cache-${stamp}`] : namesBy('public');

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import pLimit from 'p-limit';
 import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
-import { BUILD_HEAP } from '../../core/model/apps/buildValues';
+import { BUILD_HEAP } from '../../core/model/apps/buildVariables';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/machines/nodeNetwork';
 import { callDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
@@ -20,7 +20,7 @@ import { runProgram } from '../system/program';
 import { MINUTE, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
 import { baseFinder } from './baseImage';
-import { planBuildInputs, withIsolation, withProxy, type AppValues, type BuildInputs } from './buildInputs';
+import { planBuildInputs, withIsolation, withProxy, type AppVariables, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
@@ -85,7 +85,7 @@ export class Builder {
     stream: Stream,
     id: string,
     { app, logins = [], commit }: ArchiveInput,
-    { clusterSecret, ...values }: AppValues & { readonly clusterSecret: string },
+    { clusterSecret, ...values }: AppVariables & { readonly clusterSecret: string },
     onBase: (digest: string) => void,
   ): Promise<Source> {
     const folder = `${FOLDER}/${id}`;

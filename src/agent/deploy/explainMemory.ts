@@ -1,5 +1,5 @@
 import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
-import { BUILD_HEAP } from '../../core/model/apps/buildValues';
+import { BUILD_HEAP } from '../../core/model/apps/buildVariables';
 import { capitalize } from '../../core/model/format';
 import { findFailedLine } from '../../protocol/deploy/explainBuild';
 import { adviseMoreMemory, type NodeKind } from '../limits/budget';

@@ -1,5 +1,5 @@
 /** Tells a build its commit, under the name that Heroku uses. */
-import { ALL_PUBLIC } from '../../core/model/apps/buildValues';
+import { ALL_PUBLIC } from '../../core/model/apps/buildVariables';
 import type { Commit } from '../../core/model/deploys/commit';
 import { runProgram } from '../system/program';
 import type { BuildInputs } from './buildInputs';

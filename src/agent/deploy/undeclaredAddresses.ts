@@ -1,6 +1,6 @@
 /** A front end's own Dockerfile often has no ARG for the address of its API, because its author builds with an .env file. */
 import type { Instruction } from '../../core/deploy/dockerfile/parse';
-import { isPublicName } from '../../core/model/apps/buildValues';
+import { isPublicName } from '../../core/model/apps/buildVariables';
 
 /** It needs no quotes in a shell, and has no room for a password. */
 const ADDRESS = /^(?:(?:http|ws)s?:\/)?\/[\w.:/-]*$/;

@@ -30,7 +30,7 @@ function findLacking(app: AppRecord, { from }: DeployedCommit, history: History)
 }
 
 /** What the deploy may undo, although its history does not show that. */
-function describeDoubt(app: string, running: ReleasedCommit, { from, history }: DeployedCommit): string | undefined {
+function describeCaveat(app: string, running: ReleasedCommit, { from, history }: DeployedCommit): string | undefined {
   const unknown = (cause: string): string =>
     `${cause}, so the cluster can't tell whether it contains ${describeReleased(running)} of ${app}.`;
   if (from === 'image') return unknown('An image has no git history');
@@ -49,6 +49,6 @@ export const staleCommit: Rule = (_, { old, deploy }) => {
   // After a rollback during the build, the folder's history says nothing about the commit that runs.
   if (commit === undefined || (commit.from !== 'push' && commit.comparedWith !== running?.id)) return [];
   const lacking = commit.history === undefined ? [] : findLacking(old, commit, commit.history);
-  const text = lacking.length > 0 || running === undefined ? undefined : describeDoubt(old.name, running, commit);
+  const text = lacking.length > 0 || running === undefined ? undefined : describeCaveat(old.name, running, commit);
   return text === undefined ? lacking : [{ text }];
 };

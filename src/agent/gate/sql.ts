@@ -1,7 +1,7 @@
 /** New code must not go live without the tables that it needs. Only a deploy is judged, because no other change brings SQL. */
 import { listEffects } from '../../core/deploy/sql/statements';
 import { APP_FILE } from '../../core/model/apps/appFile';
-import { describeEntries, SQL_DOUBTS } from '../../core/model/deploys/sqlNotes';
+import { describeEntries, SQL_CAVEATS } from '../../core/model/deploys/sqlNotes';
 import { listSqlFiles, textsOf, type SqlFileHash, type Tables } from '../../core/model/deploys/tables';
 import { joinNames } from '../../core/model/format';
 import type { Agent, Rule } from '../apps/agent';
@@ -50,7 +50,7 @@ function describeOthers(app: string, { notes = [] }: Tables, others: readonly Sq
   const reasons = own.flatMap(({ file, doubt, entry }) =>
     doubt === undefined || entry !== undefined
       ? []
-      : `${file} runs only if you pick it in Deploy App, because ${SQL_DOUBTS[doubt]}.`,
+      : `${file} runs only if you pick it in Deploy App, because ${SQL_CAVEATS[doubt]}.`,
   );
   return [describeLacking(app, others), describeEntries(own) ?? [], reasons.slice(0, MAX_NAMED)].flat().join(' ');
 }

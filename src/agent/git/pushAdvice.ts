@@ -5,9 +5,9 @@ import { describeHomePage, isGoodAnswer, warnOfSilence } from '../../core/deploy
 import { hasLocalHttps, localHost } from '../../core/model/cluster/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
-import { hideInDiagnosis, printerOf } from '../apps/values/hideOutput';
+import { hideInDiagnosis, printerOf } from '../apps/variables/hideOutput';
 import { readLastLines } from '../apps/logs/logs';
-import { factsOf } from '../apps/values/appFacts';
+import { factsOf } from '../apps/variables/appFacts';
 import type { AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import type { State } from '../cluster/state';

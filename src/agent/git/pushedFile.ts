@@ -10,7 +10,7 @@ import { publicPathsTo } from '../../core/model/apps/appPaths';
 import { ClusterError } from '../../core/model/errors';
 import { plannedApp } from '../../core/model/deploys/keptPlan';
 import type { AppChanges } from '../../core/ports/apps';
-import { checkNewValues } from '../apps/appStreams';
+import { checkNewVariables } from '../apps/appStreams';
 import type { Change } from '../apps/changes/change';
 import { findPlan } from '../apps/releases/keptPlans';
 import { stoppedTypesOf } from '../apps/releases/releases';
@@ -83,7 +83,7 @@ async function decide(state: State, { old, data }: Change, text: string) {
 export async function changesOfPush(stream: Stream, state: State, change: Change, text: string): Promise<AppChanges> {
   try {
     const { changes, applied, warnings } = await decide(state, change, text);
-    checkNewValues(stream, change.old, change.data, changes.values);
+    checkNewVariables(stream, change.old, change.data, changes.values);
     for (const line of applied) stream.send({ event: 'output', text: `From deis.jsonc: ${line}.` });
     for (const line of warnings) stream.send({ event: 'warning', text: line });
     return changes;

@@ -5,7 +5,7 @@
 import { refersToAddress } from '../../core/deploy/file/references';
 import { isOverridden, lastTextOf } from '../../core/deploy/file/owner';
 import { fieldId } from '../../core/model/apps/appFile';
-import { findPlainValues } from '../../core/model/apps/https';
+import { findHttpVariables } from '../../core/model/apps/https';
 import { hashOf } from '../../core/model/hash';
 import { appsOfSite } from '../apps/releases/keptPlans';
 import type { AppRecord } from '../cluster/appRecord';
@@ -20,7 +20,7 @@ const FIRST_DEPLOY_MS = 60 * MINUTE;
 
 function listPlain(app: string, { config, build }: ReleaseData, domain: string): string[] {
   const { record, publicHashes } = build ?? {};
-  const plain = findPlainValues(config, [domain]);
+  const plain = findHttpVariables(config, [domain]);
   return Object.entries(config).flatMap(([name, value]) => {
     const isFilledIn = refersToAddress(lastTextOf(record, fieldId('value', name)) ?? '');
     if (!isFilledIn) return [];

@@ -2,7 +2,7 @@
 import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import { JOB_HOURS, JOB_STOP_SECONDS, KEPT_RUNS } from '../../core/defaults/jobs';
-import { withDatabase } from '../apps/values/databaseValues';
+import { withDatabase } from '../apps/variables/databaseVariables';
 import { withFolder } from '../apps/containers/folderMount';
 import { createContainer } from '../apps/containers/oneOff';
 import { procfileCommand } from '../apps/containers/serviceSpec';

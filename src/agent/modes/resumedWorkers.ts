@@ -5,7 +5,7 @@ import { countReady, explainEnd, watchFailures } from '../apps/changes/rollOut';
 import { SecondTries } from '../apps/containers/secondTries';
 import { applyService, listServices, listTasks, serviceTargets } from '../apps/containers/services';
 import { readLastLines } from '../apps/logs/logs';
-import { hideInError, printerOf } from '../apps/values/hideOutput';
+import { hideInError, printerOf } from '../apps/variables/hideOutput';
 import { readApp, type AppRecord } from '../cluster/appRecord';
 import { readRelease } from '../cluster/releaseRecord';
 import { patiently } from '../docker/api';

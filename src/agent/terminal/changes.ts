@@ -3,7 +3,7 @@ import { joinNames } from '../../core/model/format';
 import { parseConfigLines } from '../../core/deploy/env/configLines';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
-import { checkValues, withValues } from '../apps/values/databaseValues';
+import { checkVariables, withVariables } from '../apps/variables/databaseVariables';
 import { previewRollBack, rollBack } from '../apps/rollBack';
 import { readRelease } from '../cluster/releaseRecord';
 import { AgentError } from '../errors';
@@ -60,7 +60,7 @@ export async function restartApp(operation: Operation, { type }: RequestOf<'ps:r
   });
 }
 
-async function changeValues(
+async function changeVariables(
   operation: Operation,
   { command, skipReleaseCommand }: RequestOf<'config:set' | 'config:unset'>,
   values: Readonly<Record<string, string | null>>,
@@ -68,8 +68,8 @@ async function changeValues(
   const { agent, stream, app } = operation;
   const now = await readRelease(app.releases[0]);
   // A variable that can't be removed is refused, although removing it would change nothing.
-  checkValues(app, now, values);
-  const next = withValues(now, values);
+  checkVariables(app, now, values);
+  const next = withVariables(now, values);
   const names = joinNames(Object.keys(values));
   if (next === undefined) {
     const cause = command === 'config:set' ? `already has these values of ${names}` : `has no ${names}`;
@@ -83,7 +83,7 @@ async function changeValues(
   });
 }
 
-export async function setValues(operation: Operation, request: RequestOf<'config:set'>): Promise<TerminalResult> {
+export async function setVariables(operation: Operation, request: RequestOf<'config:set'>): Promise<TerminalResult> {
   const { stream } = operation;
   stream.send({ event: 'step', step: 'upload', text: 'Reading NAME=value lines from standard input' });
   const text = await readInput(stream, {
@@ -97,8 +97,8 @@ export async function setValues(operation: Operation, request: RequestOf<'config
     'A name is not valid. Use letters, digits and underscores, and put a value with several lines in quotes.';
   const parsed = parseConfigLines({ configKeyProblem: nameProblem, configValueProblem }, text);
   if ('problem' in parsed) throw refusal(`The input can't be used, so nothing was changed. ${parsed.problem}`);
-  return await changeValues(operation, request, parsed.values);
+  return await changeVariables(operation, request, parsed.values);
 }
 
-export const unsetValues = (operation: Operation, request: RequestOf<'config:unset'>): Promise<TerminalResult> =>
-  changeValues(operation, request, Object.fromEntries(request.names.map((name) => [name, null])));
+export const unsetVariables = (operation: Operation, request: RequestOf<'config:unset'>): Promise<TerminalResult> =>
+  changeVariables(operation, request, Object.fromEntries(request.names.map((name) => [name, null])));

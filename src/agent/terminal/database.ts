@@ -14,10 +14,10 @@ import type { Operation } from './operation';
 /** Returns sentences that name the additional databases, if there are any. @throws AgentError notFound, unless the app has that database now */
 export function requireDatabase({ app, state }: Operation, command: string, name: string): string | undefined {
   const urls = urlsOf(app);
-  const further = [...urls.keys()].filter((each) => each !== '');
+  const additional = [...urls.keys()].filter((each) => each !== '');
   const advice =
-    further[0] &&
-    `The additional databases of ${app.name} are: ${joinNames(further, Infinity)}. To choose one, write: deis ${command} -a ${app.name} ${further[0]}`;
+    additional[0] &&
+    `The additional databases of ${app.name} are: ${joinNames(additional, Infinity)}. To choose one, write: deis ${command} -a ${app.name} ${additional[0]}`;
   if (urls.size === 0) {
     const owners = state.apps.filter((each) => urlsOf(each).size > 0).map((each) => each.name);
     // A restore must not be led to another app's data.

@@ -41,7 +41,7 @@ export function addAppDomain(operation: Operation, { domain }: RequestOf<'domain
   });
 }
 
-async function findValuesWith({ apps }: State, domain: string): Promise<string[]> {
+async function findVariablesWith({ apps }: State, domain: string): Promise<string[]> {
   const found: string[] = [];
   for (const { name: app, releases } of apps)
     for (const [name, value] of Object.entries((await readRelease(releases[0])).config))
@@ -57,7 +57,7 @@ export function removeAppDomain(
   requireDomain(app.name, domain, domainsOfApp(state, app.name));
   return keptInLog(operation, `domains:remove ${domain}`, async () => {
     await removeDomain(agent, { app: app.name, domain });
-    const stale = await findValuesWith(state, domain).catch(fallBackTo([]));
+    const stale = await findVariablesWith(state, domain).catch(fallBackTo([]));
     if (stale.length > 0)
       stream.send({
         event: 'warning',

@@ -1,14 +1,14 @@
 import { describeGaps, TRAFFIC_KEPT_MS } from '../../core/model/apps/traffic';
 import { formatLogLine, lastByTime, logTime } from '../../core/parse/appLog';
 import { joinNames } from '../../core/model/format';
-import { hideGivenValues, type NamedValue } from '../../core/hiding/hideValues';
+import { hideGivenValues, type EnvVariable } from '../../core/hiding/hideValues';
 import type { LogLine } from '../../protocol';
-import { readEnvironments } from '../apps/values/environments';
-import { HidingQueue } from '../apps/values/hideOutput';
-import { isFailedChangeOfValues } from '../apps/changes/keepFailure';
+import { readEnvironments } from '../apps/variables/environments';
+import { HidingQueue } from '../apps/variables/hideOutput';
+import { isFailedChangeOfVariables } from '../apps/changes/keepFailure';
 import { followLines, readLastLines } from '../apps/logs/logs';
 import { searchAllLogs } from '../apps/logs/trafficQueries';
-import { factsOf } from '../apps/values/appFacts';
+import { factsOf } from '../apps/variables/appFacts';
 import { patiently } from '../docker/api';
 import type { Stream } from '../stream';
 import { MINUTE } from '../system/timing';
@@ -49,7 +49,7 @@ async function readHistory({ agent, stream, app }: Operation, request: RequestOf
 function withoutUnknownValues(lines: readonly LogLine[]): LogLine[] {
   let failedVersion: number | undefined;
   const newestFirst = lines.toReversed().map((line) => {
-    if (line.process === 'deploy') failedVersion = isFailedChangeOfValues(line.text) ? line.version : undefined;
+    if (line.process === 'deploy') failedVersion = isFailedChangeOfVariables(line.text) ? line.version : undefined;
     const isOfApp = !['deploy', 'terminal'].includes(line.process);
     return isOfApp && line.version === failedVersion ? { ...line, text: WITHHELD } : line;
   });
@@ -60,7 +60,7 @@ export async function printLogs(operation: Operation, request: RequestOf<'logs'>
   const { agent, stream, state, app } = operation;
   const start = logTime(Date.now());
   const history = await readHistory(operation, request);
-  const values = new Map<string, NamedValue>();
+  const values = new Map<string, EnvVariable>();
   const publicNames = new Set([app.name, ...factsOf(state, app).hosts]);
   let readAt = '';
   const readValues = async (): Promise<void> => {

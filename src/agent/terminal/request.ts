@@ -1,6 +1,6 @@
 /** All that a key which may operate apps can ask of the agent. None of these names is passed on to the requests of the extension. */
 import * as v from 'valibot';
-import { furtherNameProblem } from '../../core/model/data/databaseNames';
+import { additionalNameProblem } from '../../core/model/data/databaseNames';
 import { AppDomain, Command, STREAMS } from '../../protocol';
 import { OpenPaths } from '../../protocol/apps/modes';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
@@ -15,7 +15,7 @@ const flag = v.optional(v.boolean(), false);
 const ofChange = { ...ofApp, consent: v.optional(Consent) };
 const ofRelease = { ...ofChange, skipReleaseCommand: flag };
 /** That of an additional database. */
-const name = v.optional(validatedText(furtherNameProblem));
+const name = v.optional(validatedText(additionalNameProblem));
 
 export const TerminalRequest = v.variant('command', [
   v.object({ command: v.literal('apps'), ...key, json: flag }),

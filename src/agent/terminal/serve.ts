@@ -11,10 +11,10 @@ import { TerminalAdvice } from '../git/terminalAdvice';
 import type { Stream } from '../stream';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { admit, findApp, findOperatorKey, seenBy } from './admit';
-import { restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
+import { restartApp, rollBackApp, scaleApp, setVariables, unsetVariables } from './changes';
 import { addAppCertificate, addAppDomain, removeAppCertificate, removeAppDomain } from './domains';
 import { dumpAppDatabase } from './dump';
-import { exportValues } from './exportValues';
+import { exportVariables } from './exportVariables';
 import { printLogs } from './logs';
 import { changeModes } from './modes';
 import type { Operation } from './operation';
@@ -47,11 +47,11 @@ async function operate(operation: Operation, live: App, request: AppRequest): Pr
     case 'ps:restart':
       return restartApp(operation, request);
     case 'config:set':
-      return setValues(operation, request);
+      return setVariables(operation, request);
     case 'config:unset':
-      return unsetValues(operation, request);
+      return unsetVariables(operation, request);
     case 'config:export':
-      return exportValues(operation);
+      return exportVariables(operation);
     case 'domains:add':
       return addAppDomain(operation, request);
     case 'domains:remove':

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { hasPlatform, type App, type AppDetails, type ClusterApps } from '../model/cluster/apps';
 import { ClusterError, isCancelled } from '../model/errors';
-import { findPlainValues, secureHostsOf } from '../model/apps/https';
+import { findHttpVariables, secureHostsOf } from '../model/apps/https';
 import type { ClusterSnapshot } from '../model/cluster/snapshot';
 import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
@@ -127,7 +127,7 @@ export class AppWatch extends ClusterPoller {
       const mark = JSON.stringify([changes, hosts, markOf(cluster, app.id)]);
       if (plain.get(app.id)?.mark !== mark)
         await run.platform.apps.readConfig(run, app.id).then(
-          (values) => plain.set(app.id, { names: Object.keys(findPlainValues(values, hosts)), mark }),
+          (values) => plain.set(app.id, { names: Object.keys(findHttpVariables(values, hosts)), mark }),
           (error: unknown) => this.deps.log.debug(`Can't read the variables of ${app.id}: ${String(error)}`),
         );
       const { names = [] } = plain.get(app.id) ?? {};

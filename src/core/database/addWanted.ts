@@ -1,5 +1,5 @@
 import type { AppBeforeDatabase } from '../model/data/database';
-import { furtherNameOf } from '../model/data/databaseNames';
+import { additionalNameOf } from '../model/data/databaseNames';
 import type { OperationContext } from '../model/cluster/requests';
 import type { DatabaseOperations, DatabasePlan } from './databaseOperations';
 
@@ -12,8 +12,8 @@ export async function addWanted(
   context: OperationContext,
 ): Promise<void> {
   const inherit = wanted.some(({ existing }) => existing === 'kept');
-  const replace = wanted.some(({ hasOwnValue }) => hasOwnValue);
-  const names = wanted.filter((each) => each !== plan).map(({ app }) => furtherNameOf(app));
+  const replace = wanted.some(({ hasOwnVariable }) => hasOwnVariable);
+  const names = wanted.filter((each) => each !== plan).map(({ app }) => additionalNameOf(app));
   if (wanted.includes(plan)) await databases.add(clusterId, plan.app, context, { inherit, replace });
   if (names.length > 0) await databases.add(clusterId, plan.app, context, { inherit, replace, names });
 }

@@ -10,7 +10,7 @@ import {
   type DatabaseSnapshot,
   type UrlScheme,
 } from '../model/data/database';
-import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/data/databaseNames';
+import { databaseIdOf, additionalNamesProblem, variableOf } from '../model/data/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/cluster/requests';
 import { isBilled } from '../model/machines/providers';
@@ -30,7 +30,7 @@ const REPORTED_SHARE = 0.8;
 /** What Add Database would do. The inherited fields describe the app's own database. */
 export interface DatabasePlan extends AppBeforeDatabase {
   /** One for each name that was asked for. */
-  readonly further: readonly AppBeforeDatabase[];
+  readonly additional: readonly AppBeforeDatabase[];
   readonly appExists: boolean;
   readonly isDeployed: boolean;
   /** Absent: the nodes are set up. */
@@ -117,19 +117,19 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
   const plan: DatabaseOperations['plan'] = (id, app, signal, names) =>
     runner.use(id, 'databases', { signal }, async (databases, run) => {
       const { apps } = run.platform;
-      refuse(apps.rules.appNameProblem(app) ?? (names && furtherNamesProblem(names)));
+      refuse(apps.rules.appNameProblem(app) ?? (names && additionalNamesProblem(names)));
       const [database, details] = await Promise.all([
         read(id, signal),
         apps.readDetails(run, app).catch(ignoring('notFound')),
       ]);
       const describe = (name: string): AppBeforeDatabase => {
         const existing = database?.databases.find((each) => each.app === databaseIdOf(app, name))?.state;
-        const hasOwnValue = existing !== 'attached' && details?.configNames.includes(variableOf(name)) === true;
-        return { app: databaseIdOf(app, name), existing, hasOwnValue };
+        const hasOwnVariable = existing !== 'attached' && details?.configNames.includes(variableOf(name)) === true;
+        return { app: databaseIdOf(app, name), existing, hasOwnVariable };
       };
       const facts = {
         ...describe(''),
-        further: names?.map(describe) ?? [],
+        additional: names?.map(describe) ?? [],
         appExists: details !== undefined,
         isDeployed: details !== undefined && details.withImage.length > 0,
       };
@@ -176,7 +176,7 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
       const names = given && [...new Set(given)];
       const planned = await plan(id, app, context.signal, names);
       if (!planned.appExists) throw notFound(`There is no app named ${app}. Create it first.`, 'refresh');
-      const wanted = names === undefined ? [planned] : planned.further;
+      const wanted = names === undefined ? [planned] : planned.additional;
       for (const each of wanted) refuse(addDatabaseProblem(each, { inherit, replace }));
       if (planned.setup !== undefined) await setUpNodes(id, context);
       context.report(`Creating the database${wanted.length > 1 ? 's' : ''}`);

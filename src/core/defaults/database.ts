@@ -7,7 +7,7 @@ export const DATABASE_NODE_MB = 1024;
 /** An empty database takes 8 MB on every node, and all of them share the connections. */
 export const MAX_DATABASES = 50;
 
-export const MAX_FURTHER_DATABASES = 7;
+export const MAX_ADDITIONAL_DATABASES = 7;
 
 /** The same port each time lets tools keep a saved connection. */
 export const TUNNEL_PORT = 15_432;

@@ -1,6 +1,6 @@
 /** Hides secrets in output that may be data, such as an export. Only whole secrets are hidden, so all else arrives as it was printed. */
 import { HIDDEN, hiderOf, type Hide, withJsonForm } from './mask';
-import { clean, type NamedValue } from './hideValues';
+import { clean, type EnvVariable } from './hideValues';
 import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
 
@@ -9,7 +9,7 @@ const LONG = 10;
 /** A shorter secret or a switch would match all over the output, so it is hidden only after its name. */
 const ORDINARY = /^(?:.{0,3}|true|false)$/s;
 
-function formsOf([, value]: NamedValue): string[] {
+function formsOf([, value]: EnvVariable): string[] {
   // Output is searched line by line, so a key is hidden by its lines.
   const lines = value.includes('\n') ? value.split(/\r?\n/).filter(({ length }) => length >= LONG) : [];
   return [value, ...passwordsInUrl(value), ...lines].filter((form) => !ORDINARY.test(form)).flatMap(withJsonForm);
@@ -26,7 +26,7 @@ function hideForm(text: string, form: string): string {
 }
 
 /** The result keeps the number of lines. */
-export function secretHider(values: readonly NamedValue[]): Hide {
+export function secretHider(values: readonly EnvVariable[]): Hide {
   const secrets = values.filter((each) => each[1] !== '' && showsSecret(each));
   const hideForms = hiderOf(secrets.flatMap(formsOf), hideForm);
   const entries = secrets.filter(([, value]) => ORDINARY.test(value));

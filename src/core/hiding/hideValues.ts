@@ -3,9 +3,9 @@ import { HIDDEN } from './mask';
 import { Redactor } from './redact';
 import { stripColours } from '../parse/lines';
 import { ordinaryWordsOf, withoutSecretWords } from './ordinaryWords';
-import type { NamedValue } from './showsSecret';
+import type { EnvVariable } from './showsSecret';
 
-export type { NamedValue };
+export type { EnvVariable };
 
 /** Any part of a value that is this long is hidden. */
 const PART = 10;
@@ -107,7 +107,7 @@ function findForms(text: string, forms: readonly string[], hide: (start: number,
   }
 }
 
-function findShort(text: string, values: readonly NamedValue[], hide: (start: number, end: number) => void): void {
+function findShort(text: string, values: readonly EnvVariable[], hide: (start: number, end: number) => void): void {
   const short = values.filter(([, value]) => value.trim().length < SHORTEST || isSwitch(value));
   const names = new Set(short.map(([name]) => name));
   const texts = new Set(short.map(([, value]) => value.trim()));
@@ -130,7 +130,7 @@ function showNames(text: string, names: readonly string[], isHidden: Uint8Array)
 /** For the nodes, which lack the providers' patterns for tokens. `publicNames` are no secret, even if a value has them. */
 export function hideGivenValues(
   output: string,
-  values: readonly NamedValue[],
+  values: readonly EnvVariable[],
   publicNames: readonly string[] = [],
 ): string {
   // The first characters after a cut may be the end of a value, and too few to be recognized. So may those before an ellipsis.
@@ -164,6 +164,6 @@ export function hideGivenValues(
 /** It also hides what looks like a secret. The node that has named `publicNames` knows no secret of a .env file. */
 export const hideValues = (
   output: string,
-  values: readonly NamedValue[],
+  values: readonly EnvVariable[],
   publicNames: readonly string[] = [],
 ): string => new Redactor().redact(hideGivenValues(output, values, withoutSecretWords(publicNames, values)));

@@ -4,7 +4,7 @@
  */
 import { HIDDEN, hiderOf, withJsonForm } from './mask';
 import { Redactor } from './redact';
-import type { NamedValue } from './hideValues';
+import type { EnvVariable } from './hideValues';
 import { passwordsInUrl } from './passwordsInUrl';
 import { showsSecret } from './showsSecret';
 
@@ -13,14 +13,14 @@ const LONG = 16;
 /** A password such as "postgres", "node" or 80 is a word of the drafts too, so it is hidden only after its name. */
 const ORDINARY = /^(?:[a-z]{4,8}|.{0,3})$/s;
 
-const secretsIn = ([name, value]: NamedValue): string[] => [
+const secretsIn = ([name, value]: EnvVariable): string[] => [
   ...(showsSecret([name, value]) || value.length >= LONG ? [value] : []),
   ...passwordsInUrl(value),
 ];
 
 const entryOf = (name: string, value: string): string => `${JSON.stringify(name)}: ${JSON.stringify(value)}`;
 
-export function hideWholeValues(text: string, values: readonly NamedValue[]): string {
+export function hideWholeValues(text: string, values: readonly EnvVariable[]): string {
   const forms = values.flatMap(secretsIn).flatMap(withJsonForm);
   const hideForms = hiderOf(forms.filter((form) => !ORDINARY.test(form)));
   const withoutEntries = values

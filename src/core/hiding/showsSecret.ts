@@ -1,7 +1,7 @@
-import { isSecretName } from '../model/apps/buildValues';
+import { isSecretName } from '../model/apps/buildVariables';
 import { hideCredentials } from './hideInCause';
 
-export type NamedValue = readonly [name: string, value: string];
+export type EnvVariable = readonly [name: string, value: string];
 
 const SECRET_WORD = new RegExp(
   [
@@ -25,7 +25,7 @@ const SECRET_FORM = new RegExp(
 );
 
 /** Whether its name or its form shows that a value is a secret, even if it was committed. In doubt, it is one. */
-export const showsSecret = ([name, value]: NamedValue): boolean =>
+export const showsSecret = ([name, value]: EnvVariable): boolean =>
   isSecretName(name) ||
   (SECRET_WORD.test(name) && !SETTING.test(name)) ||
   SECRET_FORM.test(value) ||

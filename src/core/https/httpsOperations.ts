@@ -4,7 +4,7 @@ import { required } from '../model/cluster/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/apps/appRules';
 import { invalidInput } from '../model/errors';
-import { bundleSizeProblem, findPlainValues, secureHostsOf, type Certificate } from '../model/apps/https';
+import { bundleSizeProblem, findHttpVariables, secureHostsOf, type Certificate } from '../model/apps/https';
 import { hasLocalHttps } from '../model/cluster/names';
 import type { OperationContext } from '../model/cluster/requests';
 import { HTTPS_PORT } from '../model/network';
@@ -65,10 +65,10 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       await change(id, signal, (https, run) => https.enable(run, authority));
     },
     /** The app's values that need https://, with their new texts. */
-    async findPlainValues(id: string, app: string, signal: AbortSignal): Promise<Record<string, string>> {
+    async findHttpVariables(id: string, app: string, signal: AbortSignal): Promise<Record<string, string>> {
       const run = await parts.runner.open(id, signal);
       const { apps } = run.platform;
-      return findPlainValues(await apps.readConfig(run, app), secureHostsOf(await apps.list(run)));
+      return findHttpVariables(await apps.readConfig(run, app), secureHostsOf(await apps.list(run)));
     },
     /** `pem` has the owner's certificate, its chain and its key. */
     async addCertificate(id: string, app: string, pem: string, context: OperationContext) {

@@ -46,7 +46,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       refuse(apps.rules.appNameProblem(app));
       const [all, { configNames }] = await Promise.all([redis.list(run), apps.readDetails(run, app)]);
       const existing = all.find((each) => each.app === app)?.state;
-      return { app, existing, hasOwnValue: existing !== 'attached' && configNames.includes(REDIS_VARIABLE) };
+      return { app, existing, hasOwnVariable: existing !== 'attached' && configNames.includes(REDIS_VARIABLE) };
     });
 
   async function findLoss(id: string, signal: AbortSignal): Promise<DataLoss | undefined> {

@@ -22,13 +22,13 @@ export interface Quorum {
 export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapshot[], seen: Observation): Quorum {
   const members = seen.members.length > 0 ? seen.members.length : cluster.spec.instances;
   const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(node.vote));
-  const looksOf = (node: NodeSnapshot): number => seen.nodes[node.instanceId]?.vote?.unhealthyLooks ?? 0;
+  const unhealthyChecksOf = (node: NodeSnapshot): number => seen.nodes[node.instanceId]?.vote?.unhealthyLooks ?? 0;
   const voting = answering.filter(({ lacksQuorum }) => lacksQuorum !== true);
   const up = voting.length;
   const needed = quorumSize(members);
   // Answers from before and after an election contradict each other until all have answered again.
   const isUnsettled = up >= needed && voting.some(({ instanceId }) => isLongWithoutQuorum(seen.nodes[instanceId]));
-  const isProven = !isUnsettled && answering.some((node) => looksOf(node) === 0);
+  const isProven = !isUnsettled && answering.some((node) => unhealthyChecksOf(node) === 0);
   // If too many members are down, an earlier report of quorum is outdated.
   const isImpossible = members - countDown(nodes, seen) < needed;
   const isLost = answering.length > 0 && (isImpossible || (!isProven && up < needed));

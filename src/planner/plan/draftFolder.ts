@@ -17,7 +17,7 @@ import { refuseOtherDatabase } from './rules/otherDatabases';
 import { writeApp, nameApps, refuseOtherPorts } from './rules/apps';
 import { writeUploads } from './rules/sharedFolder';
 import { writeHealth, writeProcesses } from './rules/running';
-import { writeValues } from './rules/writeValues';
+import { writeVariables } from './rules/writeVariables';
 import { mapNetwork, surroundingsOf } from './rules/surroundings';
 import { writeTables } from './rules/tables';
 import { assignStore } from './rules/stores';
@@ -53,7 +53,7 @@ function equip(app: App, network: Network, layout: LayoutWithTables): void {
   writeUploads(app, judgeVolumes(app));
   writeProcesses(app);
   writeHealth(app);
-  writeValues(app, surroundingsOf(app, network));
+  writeVariables(app, surroundingsOf(app, network));
   writeTables(app, network.apps, layout);
 }
 
@@ -156,8 +156,8 @@ export async function draftFolder(folders: FolderReader, folder: string, choices
     unbuilt: own?.problem && { folder: own.folder, refusal: layout.refusals[0]?.text },
     guessedWorkers: new Map(
       deployed.flatMap(({ key, processes }) =>
-        processes.types.flatMap(({ isGuess, doubt, command }) =>
-          isGuess === true && doubt === undefined ? [[key, command] as const] : [],
+        processes.types.flatMap(({ isGuess, caveat, command }) =>
+          isGuess === true && caveat === undefined ? [[key, command] as const] : [],
         ),
       ),
     ),

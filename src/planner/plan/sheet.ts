@@ -1,7 +1,7 @@
 /** What the rules write on. */
 import type { AppKeys } from '../../core/deploy/file/schema';
 import type { Note } from '../../core/deploy/project/frameworks/framework';
-import type { AppDraft, Decisions, EnvValue, Question } from '../../core/deploy/drafts/planner';
+import type { AppDraft, Decisions, EnvFileVariable, Question } from '../../core/deploy/drafts/planner';
 
 /** A question with two answers has its safe one first. */
 export const YES = 1;
@@ -40,7 +40,7 @@ export class Sheet extends Remarks implements AppDraft {
   readonly withheld = new Map<string, string>();
   /** The names whose values are the plan's own words, such as `production`, even where only `.env` has the name. */
   readonly madeUp = new Set<string>();
-  readonly envValues: EnvValue[] = [];
+  readonly envFileVariables: EnvFileVariable[] = [];
   readonly envNames = new Set<string>();
   isOffered = false;
   volumeSource: string | undefined;
@@ -60,7 +60,7 @@ export class Sheet extends Remarks implements AppDraft {
     return this.decisions.takenNames?.has(internalName) === true;
   }
 
-  ownValues(): string[] {
+  overriddenNames(): string[] {
     return [...(this.decisions.own?.get(this.key) ?? [])].flatMap((id) => /^env\/(.+)/.exec(id)?.[1] ?? []);
   }
 
@@ -81,10 +81,10 @@ export class Sheet extends Remarks implements AppDraft {
     this.#add(this.offered, keys, reason);
   }
 
-  /** `doubt` follows "because". */
-  writeUnless(doubt: string | undefined, keys: AppKeys, source: string): void {
-    if (doubt === undefined) this.write(keys, because(source));
-    else this.offer(keys, `This is off, because ${doubt}`);
+  /** `caveat` follows "because". */
+  writeUnless(caveat: string | undefined, keys: AppKeys, source: string): void {
+    if (caveat === undefined) this.write(keys, because(source));
+    else this.offer(keys, `This is off, because ${caveat}`);
   }
 
   #add(into: Record<string, unknown>, keys: AppKeys, reason: string): void {

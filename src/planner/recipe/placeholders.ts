@@ -1,5 +1,5 @@
 /** Much code reads its configuration as it loads, and a build loads it. Only the stage of the build gets these stand-ins. */
-import { isPublicName, isSecretName, PLACEHOLDER_MARK } from '../../core/model/apps/buildValues';
+import { isPublicName, isSecretName, PLACEHOLDER_MARK } from '../../core/model/apps/buildVariables';
 import { findPackage, type Code } from '../../core/deploy/project/facts/code';
 import { findReads } from '../../core/deploy/project/facts/reads';
 import type { Knowledge } from '../../core/deploy/project/frameworks/framework';

@@ -1,5 +1,5 @@
 /** The steps that install a Node project's packages and build it. */
-import { BUILD_HEAP, PUBLIC_VALUE_LINES, PLACEHOLDER_MARK } from '../../core/model/apps/buildValues';
+import { BUILD_HEAP, PUBLIC_VARIABLE_LINES, PLACEHOLDER_MARK } from '../../core/model/apps/buildVariables';
 import type { Cache } from '../../core/deploy/project/frameworks/framework';
 import { listedForNode } from '../../core/deploy/project/frameworks/frameworks';
 import type { NodeBuild } from '../recipe/nodeBuild';
@@ -57,7 +57,7 @@ export const buildSteps = (build: NodeBuild): string => lines`
   ${build.lists?.hooks.map((hook) => runHook(`${build.manager.name} run ${hook}`, build))}
   ${build.member && `WORKDIR ${folderOf(build)}`}
   ${build.before}
-  ${runsBuildScript(build) && PUBLIC_VALUE_LINES}
+  ${runsBuildScript(build) && PUBLIC_VARIABLE_LINES}
   ${build.member?.builtFirst.map((folder) => `RUN cd /app/${folder} && ${build.manager.name} run build`)}
   ${build.script !== undefined && runBuild(`${build.manager.name} run ${build.script}`, build)}
   ${build.placeholders.size > 0 && REFUSE_PLACEHOLDERS}

@@ -1,5 +1,5 @@
 /** A configuration value may refer to a database of its app, as in `${{database.host}}` or `${{database.cache.host}}`, or to its Redis. */
-import { furtherNameProblem } from '../../core/model/data/databaseNames';
+import { additionalNameProblem } from '../../core/model/data/databaseNames';
 
 export const FIELDS = ['host', 'port', 'name', 'user', 'password', 'url'] as const;
 
@@ -26,7 +26,9 @@ function parse(braces: string): Reference | undefined {
   if (ofRedis !== undefined) return { name: OF_REDIS, field: ofRedis };
   const [, name = '', word] = /^\{\{\s*database\.(?:(\w+)\.)?(\w+)\s*\}\}$/.exec(braces) ?? [];
   const field = FIELDS.find((each) => each === word);
-  return field === undefined || (name !== '' && furtherNameProblem(name) !== undefined) ? undefined : { name, field };
+  return field === undefined || (name !== '' && additionalNameProblem(name) !== undefined)
+    ? undefined
+    : { name, field };
 }
 
 /** Before `{{database` or `{{redis`, two dollar signs stand for one, and a single one begins a reference. `fill` gets undefined for a misspelt one. */

@@ -24,7 +24,7 @@ import { healthsOf, processesOf, summarizeProcesses, type ShownProcess } from '.
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
 import { describeDataAtRisk, describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
 import { appSettingsRows } from './appSettingsRows';
-import { describeHttps, explainHttps, updateValuesRows } from '../https/appHttps';
+import { describeHttps, explainHttps, updateVariablesRows } from '../https/appHttps';
 import { configRow } from './configRow';
 import { domainsRow } from '../router/domainsRow';
 import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
@@ -196,7 +196,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         ...failedRequestRows(cluster, app),
         ...incidentRows(cluster, app),
         ...warningRows(cluster, app),
-        ...updateValuesRows(cluster, app),
+        ...updateVariablesRows(cluster, app),
         ...typeRows(cluster, app, processes),
         ...jobRows(cluster, app),
         ...detailRows.map((row) => (isUnreadable ? new Row({ ...row.facts, description: 'unknown' }) : row)),

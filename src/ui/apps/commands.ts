@@ -12,7 +12,7 @@ import { confirmByTyping } from '../confirmLoss';
 import { tell, confirm } from '../dialogs';
 import { describeFilesOfApp } from '../folders/appFolder';
 import { disableHttps, enableHttps, showCertificates } from '../https/commands';
-import { updateValues } from '../https/updateValues';
+import { updateVariables } from '../https/updateVariables';
 import { runJob } from '../jobs/commands';
 import { withProgress } from '../progress';
 import { addDomain, removeDomain } from '../router/domains';
@@ -109,7 +109,7 @@ export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.trustProxy': trustProxy,
   'deis.app.addDomain': addDomain,
   'deis.app.removeDomain': removeDomain,
-  'deis.app.updateValues': updateValues,
+  'deis.app.updateValues': updateVariables,
   'deis.https.enable': enableHttps,
   'deis.https.disable': disableHttps,
   'deis.https.showCertificates': showCertificates,

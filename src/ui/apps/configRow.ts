@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import type { AppDetails } from '../../core/model/cluster/apps';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
+import { appOfDatabase, additionalNameOf, variableOf } from '../../core/model/data/databaseNames';
 import { REDIS_VARIABLE } from '../../core/model/data/redis';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { Row } from '../rows/row';
@@ -49,7 +49,7 @@ function providedVariables(cluster: ClusterSnapshot, app: string): Map<string, s
   const variables = new Map<string, string>();
   for (const { app: id, state } of cluster.database?.databases ?? []) {
     if (appOfDatabase(id) === app && state === 'attached')
-      variables.set(variableOf(furtherNameOf(id)), "The address and login of the app's database.");
+      variables.set(variableOf(additionalNameOf(id)), "The address and login of the app's database.");
   }
   if (cluster.redis?.some((redis) => redis.app === app && redis.state === 'attached') === true)
     variables.set(REDIS_VARIABLE, "The address and login of the app's Redis.");

@@ -9,25 +9,25 @@ import { confirmEnvFile } from './confirmEnvFile';
 import { findApp, type FoundApp } from '../calls/findApp';
 import { pathOf } from '../localFiles';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
-import { changeValues, type Values } from '../calls/changeValues';
+import { changeVariables, type VariableChanges } from '../calls/changeVariables';
 
 /** Sets or removes values of the app's configuration, its environment variables. */
 export const setConfig: Command = async (services, call) => {
   if (call.by === 'user' && call.resource !== undefined) {
     const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));
-    if (confirmed !== undefined) await changeValues(call, confirmed.found, confirmed.values);
+    if (confirmed !== undefined) await changeVariables(call, confirmed.found, confirmed.values);
     return undefined;
   }
-  const given = call.by === 'apiCaller' ? readValues(call.args) : undefined;
+  const given = call.by === 'apiCaller' ? readVariables(call.args) : undefined;
   const found = await findApp(services, call, 'configure');
   if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
-  const values = given ?? (await askForValues(found, name));
+  const values = given ?? (await askForVariables(found, name));
   if (values === undefined) return undefined;
-  return await changeValues(call, found, values);
+  return await changeVariables(call, found, values);
 };
 
-export function readValues(args: Arguments): Values {
+export function readVariables(args: Arguments): VariableChanges {
   const value = v.custom<string | null>((each) => v.is(v.nullish(v.string()), each));
   const expected = 'an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a variable';
   return args
@@ -35,11 +35,12 @@ export function readValues(args: Arguments): Values {
     .readSecret('values', v.message(objectOf(value), expected));
 }
 
-async function askForValues({ core, cluster, app }: FoundApp, given?: string): Promise<Values | undefined> {
+async function askForVariables({ core, cluster, app }: FoundApp, given?: string): Promise<VariableChanges | undefined> {
   const rules = core.apps.rulesOf(cluster.id);
   const title = `Configure ${app} on ${cluster.name}`;
   const chosen = given === undefined ? await chooseName(await readNames(), app) : { label: given };
-  if (typeof chosen !== 'object') return chosen === undefined ? undefined : await askForNewValues(rules, title, chosen);
+  if (typeof chosen !== 'object')
+    return chosen === undefined ? undefined : await askForNewVariables(rules, title, chosen);
   const name = chosen.label;
   const actions = [
     { label: 'Change Value…', erasure: undefined },
@@ -73,12 +74,12 @@ async function chooseName(names: readonly string[], app: string): Promise<{ labe
   return await chooseOrAdd<{ label: string }>(items, { title: `Configuration of ${app}` });
 }
 
-async function askForOne(rules: AppRules, title: string, name: string): Promise<Values | undefined> {
+async function askForOne(rules: AppRules, title: string, name: string): Promise<VariableChanges | undefined> {
   const value = await askForValue(rules, title, name);
   return value === undefined ? undefined : { [name]: value };
 }
 
-async function askForNewValues(rules: AppRules, title: string, typed: string): Promise<Values | undefined> {
+async function askForNewVariables(rules: AppRules, title: string, typed: string): Promise<VariableChanges | undefined> {
   const isName = typed !== '' && rules.configKeyProblem(typed) === undefined;
   const answer = isName ? typed : await askForConfigLines(rules, title, typed);
   return typeof answer === 'string' ? await askForOne(rules, title, answer) : answer;

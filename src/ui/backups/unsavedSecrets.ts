@@ -1,7 +1,7 @@
 /** The plan generates secrets such as APP_KEY, which the user has never seen. Destroying their app may delete the only copy. */
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { hasPlatform, type AppDetails } from '../../core/model/cluster/apps';
-import { isSecretName } from '../../core/model/apps/buildValues';
+import { isSecretName } from '../../core/model/apps/buildVariables';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import { timeLimit } from '../../core/model/timeLimit';

@@ -9,7 +9,7 @@ import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Call } from '../target';
-import { changeValues } from './changeValues';
+import { changeVariables } from './changeVariables';
 import type { Services } from './services';
 
 const UPDATE = 'Update Variables';
@@ -62,7 +62,7 @@ async function offer({ operator }: Services, call: Call, cluster: ClusterSnapsho
   // They are read again, because the notification may have been open for hours.
   for (const scope of scopes)
     for (const [app, values] of await find(core, cluster, scope))
-      await changeValues(call, { core, cluster, app }, values, { isAddressUpdate: true });
+      await changeVariables(call, { core, cluster, app }, values, { isAddressUpdate: true });
 }
 
 /** It does not wait for the answer. Without `scope`, it looks at all apps. */

@@ -1,7 +1,7 @@
 /** Where a user is stuck, as the places that offer Ask Coding Agent tell it to that command. */
 import * as vscode from 'vscode';
 import type { OwnWords } from '../../core/deploy/diagnosis/ownWords';
-import type { NamedValue } from '../../core/hiding/hideValues';
+import type { EnvVariable } from '../../core/hiding/hideValues';
 import type { PlainRequests } from '../../core/ports/plainRequests';
 import type { Target } from '../target';
 
@@ -25,7 +25,7 @@ export interface Stuck {
   /** The apps of the deploy. */
   readonly apps?: readonly string[] | undefined;
   /** The values of the deploy, which the cluster may not have stored. */
-  readonly given?: readonly NamedValue[] | undefined;
+  readonly given?: readonly EnvVariable[] | undefined;
   /** The values of those apps at the failure. The cluster forgets them if an app is destroyed, or is changed before its first release. */
   readonly atFailure?: Promise<(PlainRequests['environments']['result'] & { readonly app: string })[]> | undefined;
 }

@@ -31,8 +31,8 @@ function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) 
   if (['sqlite', 'json'].includes(kind) && hasDatabase !== true)
     return { title: 'Add Database…', command: 'deis.database.add' };
   if (folder !== undefined) return { title: 'Add Shared Folder…', command: 'deis.folder.add' };
-  const mayBeValue = ['debug', 'localhost', 'unusedDatabase'].includes(kind);
-  return mayBeValue ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;
+  const mayBeVariable = ['debug', 'localhost', 'unusedDatabase'].includes(kind);
+  return mayBeVariable ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;
 }
 
 async function setDismissed(

@@ -2,7 +2,12 @@ import * as vscode from 'vscode';
 import { addWanted } from '../../core/database/addWanted';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/data/database';
-import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/data/databaseNames';
+import {
+  appOfDatabase,
+  additionalNameOf,
+  additionalNamesProblem,
+  variableOf,
+} from '../../core/model/data/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { formatMb, joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/machines/providers';
@@ -35,7 +40,7 @@ export const addDatabase = appCommand(
     }
     // The row of an unfinished additional database passes its id.
     const app = appOfDatabase(chosen.app);
-    const name = furtherNameOf(chosen.app);
+    const name = additionalNameOf(chosen.app);
     const found = { core, cluster, app };
     call.target = appTarget(cluster, { name: app });
     let plan = await readPlan(found, name === '' ? undefined : [name]);
@@ -46,7 +51,7 @@ export const addDatabase = appCommand(
     }
     const question = `Set up PostgreSQL on ${cluster.name}?`;
     if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return undefined;
-    const wanted = plan.further.length === 0 ? [plan] : plan.further;
+    const wanted = plan.additional.length === 0 ? [plan] : plan.additional;
     if (!(await confirmDatabases(found, plan, wanted))) return undefined;
     await withConsent(call, found, `Adding a database to ${app}`, (context) =>
       addWanted(core.databases, cluster.id, plan, wanted, context),
@@ -69,7 +74,7 @@ function readNames(args: Arguments): string[] | undefined {
   return args.has('names') ? args.strings('names') : undefined;
 }
 
-const variableFor = ({ app }: AppBeforeDatabase): string => variableOf(furtherNameOf(app));
+const variableFor = ({ app }: AppBeforeDatabase): string => variableOf(additionalNameOf(app));
 const splitNames = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter((name) => name !== ''))];
 
 /** Suggests those that the cluster has, but the app does not use. */
@@ -81,9 +86,9 @@ async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undef
     title: `Additional Databases for ${app} on ${cluster.name}`,
     prompt: `${app} already has a database. Enter names for additional ones. The app gets the URL of cache as CACHE_DATABASE_URL.`,
     placeHolder: 'cache, queue, cable',
-    value: unused?.map((each) => furtherNameOf(each.app)).join(', ') ?? '',
+    value: unused?.map((each) => additionalNameOf(each.app)).join(', ') ?? '',
     ignoreFocusOut: true,
-    validateInput: (given) => furtherNamesProblem(splitNames(given)),
+    validateInput: (given) => additionalNamesProblem(splitNames(given)),
   });
   return text === undefined ? undefined : splitNames(text);
 }
@@ -129,7 +134,7 @@ export async function confirmDatabases(
   wanted: readonly AppBeforeDatabase[],
 ): Promise<boolean> {
   const kept = wanted.flatMap((each) => (each.existing === 'kept' ? each.app : []));
-  const replaced = wanted.filter(({ hasOwnValue }) => hasOwnValue).map(variableFor);
+  const replaced = wanted.filter(({ hasOwnVariable }) => hasOwnVariable).map(variableFor);
   if (kept.length > 0 && !(await confirmInherit(found, kept))) return false;
   if (replaced.length > 0 && !(await confirmReplace(found, replaced))) return false;
   return await resizeForDatabase(found, plan);

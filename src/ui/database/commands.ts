@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/data/database';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
+import { appOfDatabase, additionalNameOf, variableOf } from '../../core/model/data/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { databaseCommand } from '../calls/findData';
 import { AppCommandTerminal } from '../terminals/commandTerminal';
@@ -75,7 +75,7 @@ async function askForScheme({ cluster, app }: FoundApp): Promise<UrlScheme | und
     detail: SCHEME_HINTS[scheme],
     scheme,
   }));
-  const title = `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} on ${cluster.name}`;
+  const title = `${variableOf(additionalNameOf(app))} of ${appOfDatabase(app)} on ${cluster.name}`;
   return (await choose(items, { title, placeHolder: "A change restarts the app's processes" }))?.scheme;
 }
 
@@ -89,7 +89,7 @@ const setScheme = databaseCommand({ verb: 'change the URL of', allow: ['scheme']
   const erased = await withConsent(call, found, `Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
     core.databases.setUrlScheme(cluster.id, app, scheme, context),
   );
-  tell(call, `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
+  tell(call, `${variableOf(additionalNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
   return erased;
 });
 
@@ -108,7 +108,7 @@ const destroy = databaseCommand(
       });
       const restart =
         database?.state === 'attached'
-          ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the variables that refer to this database.`
+          ? ` The app restarts without ${variableOf(additionalNameOf(app))}, and without the variables that refer to this database.`
           : '';
       const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
       if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return undefined;

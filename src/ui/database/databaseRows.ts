@@ -5,7 +5,7 @@ import {
   type AppDatabase,
   type DatabaseSnapshot,
 } from '../../core/model/data/database';
-import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/data/databaseNames';
+import { appOfDatabase, additionalNameOf, variableOf } from '../../core/model/data/databaseNames';
 import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
 import type { Operator } from '../../core/operator';
@@ -112,7 +112,7 @@ function databaseFacts(
       `Database of ${app}`,
       [
         ['Size', size],
-        ['Variable', state === 'attached' ? variableOf(furtherNameOf(app)) : undefined],
+        ['Variable', state === 'attached' ? variableOf(additionalNameOf(app)) : undefined],
         ['URL scheme', scheme],
         ['Connections', `at most ${connectionsOfApp(server.connections)} for all databases of the app`],
         ['On this computer', port === undefined ? undefined : `127.0.0.1:${port}`],
@@ -131,7 +131,7 @@ export function appDatabaseRows(cluster: ClusterSnapshot, operator: Operator, ap
   const server = cluster.database;
   const databases = server?.databases.filter((each) => appOfDatabase(each.app) === app && each.state !== 'kept') ?? [];
   const rows = databases.flatMap((database) => {
-    const name = furtherNameOf(database.app);
+    const name = additionalNameOf(database.app);
     const naming = name === '' ? { id, label: 'Database' } : { id: `${id}/${name}`, label: `Database ${name}` };
     return server
       ? new Row({ ...databaseFacts(cluster, server, database, operator), ...naming, screenReaderText: undefined })

@@ -1,6 +1,6 @@
 /** Shows what a deis.jsonc would change, and asks for the values that it does not have. */
 import { choosesDevelopment, describeSources } from '../../core/deploy/env/ownRules';
-import type { OwnChoice, OwnValue } from '../../core/deploy/file/ownValues';
+import type { EnvFileChoice, OfferedVariable } from '../../core/deploy/file/offeredVariables';
 import {
   canDecline,
   hasConflicts,
@@ -11,7 +11,7 @@ import {
 } from '../../core/deploy/file/proposal';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import type { AppRules } from '../../core/model/apps/appRules';
-import { isPublicName } from '../../core/model/apps/buildValues';
+import { isPublicName } from '../../core/model/apps/buildVariables';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/cluster/snapshot';
@@ -27,7 +27,7 @@ const KEEP = 'Deploy, but Keep What the App Has';
 async function askForSecrets(
   rules: AppRules,
   secrets: readonly OpenSecret[],
-  offered: readonly OwnValue[],
+  offered: readonly OfferedVariable[],
 ): Promise<GivenValues | undefined> {
   const values = new Map<string, Map<string, string>>();
   const give = (app: string, name: string, text: string) =>
@@ -46,12 +46,12 @@ async function askForSecrets(
 }
 
 /** Names the first line that can't be sent as it was meant. */
-function findProblem({ values }: OwnChoice): string | undefined {
+function findProblem({ values }: EnvFileChoice): string | undefined {
   const { source, problem } = values.find((each) => each.problem !== undefined) ?? {};
   return problem && `${source ?? ''} can't be sent as it is. ${problem}`;
 }
 
-function describeOffer(button: string, choice: OwnChoice, { changes }: FileProposal): string {
+function describeOffer(button: string, choice: EnvFileChoice, { changes }: FileProposal): string {
   const { values } = choice;
   const problem = findProblem(choice);
   if (problem !== undefined) return `"${button}" deploys nothing yet, because ${problem}`;
@@ -60,7 +60,7 @@ function describeOffer(button: string, choice: OwnChoice, { changes }: FilePropo
       values.flatMap(({ name, source, withheld }) => (withheld === why ? [[name, source] as const] : [])),
     ),
   );
-  const doubtful = values.filter(({ name, value, withheld }) => !withheld && choosesDevelopment(name, value));
+  const suspects = values.filter(({ name, value, withheld }) => !withheld && choosesDevelopment(name, value));
   const generated = changes.filter(({ kind, difference }) => kind === 'secret' && difference?.text === 'generate');
   const replacing = values.filter(
     ({ app, name, withheld }) =>
@@ -69,8 +69,8 @@ function describeOffer(button: string, choice: OwnChoice, { changes }: FilePropo
   return [
     `"${button}" ${sent ? `also sends ${sent}` : 'sends no value as it is'}.`,
     replacing.length > 0 && `It then does not generate ${joinNames([...new Set(replacing.map(({ name }) => name))])}.`,
-    doubtful.length > 0 &&
-      `Warning: the app may run in development mode because of ${joinNames(doubtful.map(({ name }) => name))}.`,
+    suspects.length > 0 &&
+      `Warning: the app may run in development mode because of ${joinNames(suspects.map(({ name }) => name))}.`,
     examples && `It asks you for these, which are only examples: ${examples}.`,
     switches && `It does not send these, which are for development: ${switches}.`,
   ]
@@ -92,7 +92,7 @@ interface Dialog<Other> {
 }
 
 /** A copy for staging must not get the keys of production by the first button. */
-const savesQuestion = ({ values }: OwnChoice): boolean =>
+const savesQuestion = ({ values }: EnvFileChoice): boolean =>
   values.some(({ isAsked, withheld }) => isAsked && withheld === undefined) &&
   !values.some(({ name, source }) => !isPublicName(name) && /\.prod(?:uction)?\b/.test(source));
 
@@ -102,10 +102,10 @@ export async function askToApply<Other extends string>(
   proposal: FileProposal,
   { question, apply, others = [], safest, prefersOwn = false, show }: Dialog<Other>,
 ): Promise<FileAnswer | Other | undefined> {
-  const { secrets, ownValues } = proposal;
+  const { secrets, envFiles } = proposal;
   const canKeep = hasConflicts(proposal);
   const withOwn = new Map(
-    ownValues.map((choice) => [`${canKeep ? 'Keep, and Deploy' : apply} with ${choice.file}`, choice]),
+    envFiles.map((choice) => [`${canKeep ? 'Keep, and Deploy' : apply} with ${choice.file}`, choice]),
   );
   const first = prefersOwn ? [...withOwn].filter(([, choice]) => savesQuestion(choice)).slice(0, 1) : [];
   const buttons = new Set([

@@ -1,16 +1,16 @@
 import { guardsLogin } from '../../core/deploy/env/nameWords';
-import type { OwnValue } from '../../core/deploy/file/ownValues';
+import type { OfferedVariable } from '../../core/deploy/file/offeredVariables';
 import type { OpenSecret } from '../../core/deploy/file/proposal';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import type { AppRules } from '../../core/model/apps/appRules';
-import { isPublicName } from '../../core/model/apps/buildValues';
+import { isPublicName } from '../../core/model/apps/buildVariables';
 import { showInputBox, showWarning } from '../dialogs';
 
 const WITHHELD = { example: 'is only an example, which others know too', development: 'is meant for development' };
 const ENTER = 'Enter a Value…';
 const WITHOUT = 'Deploy Without It';
 
-function describeCause({ app, canGenerate, cause = '' }: OpenSecret, own: OwnValue | undefined): string {
+function describeCause({ app, canGenerate, cause = '' }: OpenSecret, own: OfferedVariable | undefined): string {
   if (canGenerate) return `${app} has a database already, whose data may need the earlier value.`;
   if (own?.withheld !== undefined) return `The value in ${own.source} ${WITHHELD[own.withheld]}.`;
   return `${cause === '' ? `${APP_FILE} asks for it` : cause}.`;
@@ -20,7 +20,7 @@ function describeCause({ app, canGenerate, cause = '' }: OpenSecret, own: OwnVal
 export async function askForSecret(
   rules: AppRules,
   secret: OpenSecret,
-  own: OwnValue | undefined,
+  own: OfferedVariable | undefined,
 ): Promise<string | undefined> {
   const { app, name, isOptional, canGenerate } = secret;
   const ask = (request: string, ifEmpty?: string) =>

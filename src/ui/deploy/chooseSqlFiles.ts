@@ -94,9 +94,9 @@ async function dismissSome(app: string, offer: SqlOffer): Promise<SqlAnswer | un
   return rest && { apply: rest.apply, dismiss: [...dismiss, ...rest.dismiss] };
 }
 
-/** The first button never runs a doubtful file. */
+/** The first button never runs an uncertain file. */
 async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
-  const { files, added, doubtful, advice, isEmpty = false } = offer;
+  const { files, added, uncertain, advice, isEmpty = false } = offer;
   if (files.length === 0) return NOTHING;
   const isOne = files.length === 1;
   const dismiss = isOne ? 'Dismiss' : 'Dismiss…';
@@ -109,7 +109,7 @@ async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | 
     list(added),
     listUnder(
       added.length === 0 ? `Only ${CHOOSE} can run these:` : `${APPLY} leaves these out. Only ${CHOOSE} can run them:`,
-      shorten(doubtful.map(({ file, reason }) => `${file}, because ${reason}`)),
+      shorten(uncertain.map(({ file, reason }) => `${file}, because ${reason}`)),
     ),
     describeEffects(isEmpty ? { ...offer, blocking: [] } : offer, files),
     advice,

@@ -1,6 +1,6 @@
 /** The app settings that a deploy offers. */
 import * as vscode from 'vscode';
-import { namesOf } from '../../core/deploy/dockerfile/buildValues';
+import { namesOf } from '../../core/deploy/dockerfile/buildVariables';
 import type { AppSettings } from '../../core/model/apps/appSettings';
 import type { DeployContext } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
@@ -23,8 +23,8 @@ async function change(
 }
 
 /** A name that the user has left out is not offered again. Escape cancels the deploy. */
-export const offeringBuildValues =
-  (services: Services, where: Where): NonNullable<DeployContext['offerBuildValues']> =>
+export const offeringBuildVariables =
+  (services: Services, where: Where): NonNullable<DeployContext['offerBuildVariables']> =>
   async (uses, listed) => {
     const { workspaceState } = services.context;
     const key = `deploy.declinedValues:${where.clusterId}/${where.app}`;

@@ -89,7 +89,7 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
   const app = target.app?.name;
   // The deploy then says that the cluster is gone.
   if (cluster === undefined || app === undefined || fix.kind === 'pushSchema') return [];
-  if (fix.kind === 'setValues') return await setValues({ core, cluster, app }, fix.values);
+  if (fix.kind === 'setValues') return await setVariables({ core, cluster, app }, fix.values);
   if (fix.kind === 'addReleaseCommand') return await addReleaseCommand({ core, cluster, app }, fix.command);
   if (fix.kind === 'runAsWorker') {
     await setCommand({ core, cluster, app }, 'worker', fix.command);
@@ -112,7 +112,7 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
   ];
 }
 
-async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<Record<string, string>>) {
+async function setVariables({ core, cluster, app }: FoundApp, suggested: Readonly<Record<string, string>>) {
   const values: Record<string, string> = {};
   for (const [name, value] of Object.entries(suggested)) {
     const given = await showInputBox({

@@ -37,7 +37,7 @@ export function explainHttps(cluster: ClusterSnapshot, app: App): string | undef
   return `${first.domain} has no certificate, so it answers only over HTTP. ${describeCertificate(cluster, first).long}`;
 }
 
-export function updateValuesRows(cluster: ClusterSnapshot, { id: app, plainValues }: App): Row[] {
+export function updateVariablesRows(cluster: ClusterSnapshot, { id: app, plainValues }: App): Row[] {
   if (plainValues === undefined) return [];
   const target = appTarget(cluster, { name: app });
   const row = new Row({

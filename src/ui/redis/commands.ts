@@ -54,7 +54,7 @@ const add = appCommand(
         ...readSettings(args),
       };
     } else {
-      const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
+      const { existing, hasOwnVariable } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
         core.redis.plan(cluster.id, app, signal),
       );
       if (existing === 'attached') {
@@ -75,11 +75,11 @@ const add = appCommand(
       const replaced =
         'The app stops using its current Redis, and no data is copied from there. A rollback does not bring your value back.';
       if (
-        hasOwnValue &&
+        hasOwnVariable &&
         !(await confirm(`Replace the ${REDIS_VARIABLE} that you have set for ${where}?`, replaced, 'Replace'))
       )
         return undefined;
-      choices = { inherit, replace: hasOwnValue };
+      choices = { inherit, replace: hasOwnVariable };
     }
     const erased = await withConsent(call, found, `Adding Redis to ${app}`, (context) =>
       core.redis.add(cluster.id, app, context, choices),

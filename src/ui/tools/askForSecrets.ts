@@ -1,6 +1,6 @@
 /** Asks the user for the values that a deploy from a chat lacks. */
 import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
-import type { NamedValue } from '../../core/hiding/hideValues';
+import type { EnvVariable } from '../../core/hiding/hideValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { invalidInput } from '../../core/model/errors';
 import type { FoundApp } from '../calls/findApp';
@@ -14,7 +14,7 @@ const MAY_BE_EMPTY =
 export async function askForSecrets(
   { core, cluster }: FoundApp,
   secrets: readonly OpenSecret[],
-  typed: NamedValue[],
+  typed: EnvVariable[],
 ): Promise<GivenValues> {
   const values = new Map<string, Map<string, string>>();
   for (const { app, name, canGenerate } of secrets) {

@@ -4,15 +4,15 @@ import { refuse } from '../../core/model/apps/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
-import { isGuardedFromTools } from '../../core/model/data/dataValues';
+import { isGuardedFromTools } from '../../core/model/data/dataVariables';
 import type { FoundApp } from '../calls/findApp';
 import { previewRollBack, RESTORE_ARGUMENT } from '../apps/rollBack';
 import { readProcesses } from '../apps/scale';
-import { readValues } from '../apps/setConfig';
+import { readVariables } from '../apps/setConfig';
 import { checkChange, findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 
-type Values = Readonly<Record<string, string>>;
+type Variables = Readonly<Record<string, string>>;
 
 const whereOf = ({ cluster, app }: FoundApp) => ({ cluster: cluster.id, app });
 
@@ -29,7 +29,7 @@ const describeReleaseCommand = (call: ToolCall): string =>
     : 'Its release command is skipped.';
 
 /** @throws ClusterError invalidInput */
-function keepDatabases(app: string, now: Values, affected: readonly string[]): void {
+function keepDatabases(app: string, now: Variables, affected: readonly string[]): void {
   const names = affected.filter((name) => isGuardedFromTools(name, now[name] ?? ''));
   if (names.length === 0) return;
   throw invalidInput(
@@ -45,11 +45,11 @@ const sentence = (start: string, names: readonly string[]): string =>
         Infinity,
       )}.`;
 
-export const setValues: Tool = async (call) => {
+export const setVariables: Tool = async (call) => {
   const found = findApp(call, 'values', SKIP_ARGUMENT);
   const { core, cluster, app } = found;
   const rules = core.apps.rulesOf(cluster.id);
-  const entries = Object.entries(readValues(call.args)).map(([name, value]) => {
+  const entries = Object.entries(readVariables(call.args)).map(([name, value]) => {
     refuse(rules.configKeyProblem(name));
     if (value !== null && value.trim() !== '') return [name, value] as const;
     throw invalidInput(

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
+import { hideValues, type EnvVariable } from '../../core/hiding/hideValues';
 import type { SqlChoice } from '../../core/model/deploys/tables';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
@@ -54,14 +54,14 @@ async function findFolder({ args }: ToolCall): Promise<string> {
 const UNREAD = 'a .env file of the folder could not be read, or the folder has too many subfolders to search';
 
 /** The values of the folder's .env files. Undefined: some could not be read, so no output can be cleared of them. */
-const readOwnValues = ({ core }: ToolCall, folder: string): Promise<readonly NamedValue[] | undefined> =>
+const readEnvFileValues = ({ core }: ToolCall, folder: string): Promise<readonly EnvVariable[] | undefined> =>
   core.deploys.readEnvValues(folder).then(
     ({ values, isComplete }) => (isComplete ? values : undefined),
     () => undefined,
   );
 
 const refusePlan =
-  (values: readonly NamedValue[] | undefined) =>
+  (values: readonly EnvVariable[] | undefined) =>
   (error: unknown): never => {
     if (isCancelled(error)) throw error;
     throw invalidInput(
@@ -99,7 +99,7 @@ export const plan: Tool = (call) =>
       args.allow('cluster', 'app', 'folder', 'subfolders');
       const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
       const folder = await findFolder(call);
-      const own = await readOwnValues(call, folder);
+      const own = await readEnvFileValues(call, folder);
       const where = { folder, cluster: cluster?.id, app: args.value('app'), subfolders: args.value('subfolders') };
       const found = await readFolderPlan(services, where).catch(refusePlan(own));
       const { app } = found.plan;
@@ -133,7 +133,7 @@ export const deploy: Tool = async (call) => {
     app: found.app,
     subfolders: call.args.value('subfolders'),
   };
-  const own = await readOwnValues(call, where.folder);
+  const own = await readEnvFileValues(call, where.folder);
   // The values that the user types are added.
   const hidden = [...(own ?? [])];
   const made = (await call.command('deis.planDeploy', where).catch(refusePlan(own))) as Plan;

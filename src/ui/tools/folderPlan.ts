@@ -2,7 +2,7 @@
 import { HIDDEN } from '../../core/hiding/mask';
 import type { DraftedFiles } from '../../core/deploy/flow/draft/readDrafts';
 import type { Note } from '../../core/deploy/project/frameworks/framework';
-import type { NamedValue } from '../../core/hiding/hideValues';
+import type { EnvVariable } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/apps/appFile';
 import { ClusterError } from '../../core/model/errors';
@@ -82,7 +82,7 @@ function describeFile({ plan, drafts }: FolderPlan): string {
 }
 
 /** A draft is never cut, because it would be written without its start. */
-function describeDrafts(drafts: DraftedFiles, values: readonly NamedValue[]): string {
+function describeDrafts(drafts: DraftedFiles, values: readonly EnvVariable[]): string {
   if (drafts.size === 0) return '';
   const blocks = [...drafts].map(([name, text]) => {
     const shown = text.length > MAX_DATA ? '(It is too long to be shown.)' : hideWholeValues(text, values);

@@ -55,11 +55,11 @@ async function describeFindings(services: Services, task: Task, context: Operati
   const atFailure = (await task.atFailure) ?? [];
   const hiding = hidingOf([...site, ...atFailure], [...given, ...values]);
 
-  const isMended =
+  const isFixed =
     task.isRefusal === true
       ? plan?.refusals.length === 0
       : plan?.isReleased === true && hasNewerRelease(site, atFailure, logOf === undefined);
-  const failure = isMended ? undefined : task.failure;
+  const failure = isFixed ? undefined : task.failure;
   const warnings = site.flatMap((each) => each.warnings).filter((text) => text !== failure);
   const lacksWarnings = plan !== undefined && ('file' in plan || plan.isReleased);
   const section = (title: string, text = '', own: OwnWords = {}): string[] =>

@@ -1,7 +1,7 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
 import { isDeployFailure } from '../../core/model/deploys/deployFailure';
-import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
+import { hideValues, type EnvVariable } from '../../core/hiding/hideValues';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { refuse } from '../../core/model/apps/appRules';
 import { ClusterError, invalidInput, isCancelled, messageOf } from '../../core/model/errors';
@@ -131,19 +131,19 @@ export async function readApps(found: FoundApp, apps: readonly string[], signal:
 }
 
 export interface Hiding {
-  readonly values: readonly NamedValue[];
+  readonly values: readonly EnvVariable[];
   readonly hide: (text: string) => string;
   /** The releases whose values are known. */
   readonly versions: readonly number[];
 }
 
 /** `given` are further values. */
-export function hidingOf(known: Awaited<ReturnType<typeof readApps>>, given: readonly NamedValue[]): Hiding {
+export function hidingOf(known: Awaited<ReturnType<typeof readApps>>, given: readonly EnvVariable[]): Hiding {
   const values = known
-    .flatMap(({ hiding }): readonly NamedValue[] => hiding.values)
+    .flatMap(({ hiding }): readonly EnvVariable[] => hiding.values)
     .concat(given)
     // A command has broken the links in its error message.
-    .flatMap(([name, value]): NamedValue[] => [
+    .flatMap(([name, value]): EnvVariable[] => [
       [name, value],
       [name, breakLinks(value)],
     ]);
@@ -201,7 +201,7 @@ export const describeWithheld = (cause: string): string =>
 
 interface Concerned {
   /** Values that a failed change would not store. The work may add to them. */
-  readonly given?: readonly NamedValue[];
+  readonly given?: readonly EnvVariable[];
   /** Further apps. */
   readonly apps?: readonly string[];
   /** Why some values to hide are unknown. */

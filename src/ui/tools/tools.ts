@@ -5,7 +5,7 @@ import { providerTitle } from '../../core/model/machines/providers';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { cancelledBy } from '../progress';
-import { rollBack, run, scale, setValues } from './changeTools';
+import { rollBack, run, scale, setVariables } from './changeTools';
 import { deploy, plan } from './deployTools';
 import { logs } from './logTool';
 import { status } from './readTools';
@@ -17,7 +17,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   deis_plan: plan,
   deis_deploy: deploy,
   deis_logs: logs,
-  deis_setValues: setValues,
+  deis_setValues: setVariables,
   deis_scale: scale,
   deis_rollBack: rollBack,
   deis_run: run,

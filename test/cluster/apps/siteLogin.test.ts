@@ -37,7 +37,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
   const at = (host: string): string => `https://${host}:${new URL(first).port}`;
 
   /** Does what the window's button Update Variables does. Gives the names of the values. */
-  async function updateValues(event: DomainEvent): Promise<string[]> {
+  async function updateVariables(event: DomainEvent): Promise<string[]> {
     const found = await operator.plans.findNewAddresses(id, 'shop', event, context);
     for (const [app, values] of found) await apps.setConfig(id, app, values, context);
     return [...found.values()].flatMap((values) => Object.keys(values));
@@ -72,7 +72,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await apps.addDomain(id, 'shop', 'www.cafe.localhost', context);
       await accept(at('www.cafe.localhost'));
       await order(at('www.cafe.localhost'), { answer: 'Refused' });
-      assert.deepEqual(await updateValues({ kind: 'added', domain: 'www.cafe.localhost' }), ['CLIENT_URL']);
+      assert.deepEqual(await updateVariables({ kind: 'added', domain: 'www.cafe.localhost' }), ['CLIENT_URL']);
       await order(at('www.cafe.localhost'));
     });
 
@@ -80,7 +80,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await apps.addDomain(id, 'shop', 'cafe.localhost', context);
       await accept(at('cafe.localhost'));
       await apps.setSettings(id, 'shop', { primaryDomain: 'cafe.localhost' }, context);
-      assert.deepEqual(await updateValues({ kind: 'primary', domain: 'cafe.localhost' }), ['CLIENT_URL']);
+      assert.deepEqual(await updateVariables({ kind: 'primary', domain: 'cafe.localhost' }), ['CLIENT_URL']);
       await order(at('www.cafe.localhost'), { shown: at('cafe.localhost') });
     });
 
@@ -90,7 +90,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
         ['www.cafe.localhost', first],
       ] as const) {
         await apps.removeDomain(id, 'shop', domain, context);
-        assert.deepEqual(await updateValues({ kind: 'removed', domain }), ['CLIENT_URL']);
+        assert.deepEqual(await updateVariables({ kind: 'removed', domain }), ['CLIENT_URL']);
         await order(left);
       }
     });

@@ -30,7 +30,7 @@ async function testSetup({ cluster, directory, issued, stateOf }: Site): Promise
   assert.deepEqual(urls, [`https://quick.${domain}`, `http://unnamed.${domain}`]);
 
   await apps.setConfig(cluster.id, 'quick', { API: `http://${NAME}/a`, OTHER: `http://${REFUSED}` }, context);
-  assert.deepEqual(await apps.https.findPlainValues(cluster.id, 'quick', signal), { API: `https://${NAME}/a` });
+  assert.deepEqual(await apps.https.findHttpVariables(cluster.id, 'quick', signal), { API: `https://${NAME}/a` });
   for (const { name } of named) await apps.destroy(cluster.id, name, context);
 
   // The setup has turned HTTPS on, but must not do that again. Resume Setup needs all nodes, and a later step powers one off.

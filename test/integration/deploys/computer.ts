@@ -116,7 +116,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   const store = (field: 'database' | 'redis', url: string) => ({
     plan: async (_: string, app: string) => ({
       app,
-      further: [],
+      additional: [],
       existing: linked(field).find((each) => each.app === app)?.state,
     }),
     add: (_: string, app: string) => cluster.onAgent(() => updateApp(app, (old) => ({ ...old, [field]: { url } }))),
@@ -154,7 +154,7 @@ export class Computer {
   readonly folder = path.join(this.home, 'shop');
   readonly core: ReturnType<typeof createCore>;
   readonly workspace = new Map<string, unknown>();
-  /** The snapshots of further clusters that the window knows. */
+  /** The snapshots of additional clusters that the window knows. */
   readonly otherClusters: { readonly id: string; readonly [key: string]: unknown }[] = [];
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();

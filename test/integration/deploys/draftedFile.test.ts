@@ -109,14 +109,14 @@ describe('A second app from another Dockerfile of the folder', () => {
 });
 
 describe('A second copy of a folder that runs without a deis.jsonc', () => {
-  const withValues = (values: string): Files => ({
+  const withVariables = (values: string): Files => ({
     'compose.yaml': `services: { web: { build: ., ports: [80], environment: { ${values} } } }`,
   });
 
   it('saves no file, which the next deploy would apply to the first copy', async (t) => {
-    const { computer } = await open(t, { Dockerfile, ...withValues('MODE: live') });
+    const { computer } = await open(t, { Dockerfile, ...withVariables('MODE: live') });
     await computer.deployAsApiCaller('shop');
-    computer.write(withValues('MODE: sandbox'));
+    computer.write(withVariables('MODE: sandbox'));
     await computer.core.apps.create(CLUSTER, 'staging', CONTEXT);
 
     const shown = await computer.deployFromRow('staging', answering('Deploy', 'Deploy as Staging Copy'));
@@ -135,7 +135,7 @@ describe('A second copy of a folder that runs without a deis.jsonc', () => {
     ['that has been destroyed', { processes: [{ app: 'blog' }] }, 'store', undefined],
   ] as const)
     it(`saves ${first ? 'no' : 'its'} file beside an app on another cluster ${what}`, async (t) => {
-      const { computer } = await open(t, { Dockerfile, ...withValues('MODE: sandbox') });
+      const { computer } = await open(t, { Dockerfile, ...withVariables('MODE: sandbox') });
       const { folder, core } = computer;
       computer.otherClusters.push({ ...core.snapshot(), id: 'two', name: 'production', ...other });
       const last = {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { RULE_CODES, type RuleCode } from '../../../src/core/model/gate';
 import { setConfig } from '../../../src/ui/apps/setConfig';
-import { changeValues } from '../../../src/ui/calls/changeValues';
+import { changeVariables } from '../../../src/ui/calls/changeVariables';
 import { openEditorOn } from './codingAgent';
 import { answering, Computer, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
@@ -139,7 +139,9 @@ const EDITOR: Record<string, (shop: Shop, given: Case, ...answers: string[]) => 
     ),
   async 'the editor (variables)'({ computer }, { values = {} }, ...answers) {
     const found = { core: computer.core, cluster: computer.core.snapshot(), app: 'shop' } as never;
-    return textOf(await computer.run((_, call) => changeValues(call, found, values), undefined, answering(...answers)));
+    return textOf(
+      await computer.run((_, call) => changeVariables(call, found, values), undefined, answering(...answers)),
+    );
   },
 };
 

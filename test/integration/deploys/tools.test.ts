@@ -292,7 +292,7 @@ describe('deis_deploy with a value that the file asks for', () => {
   it('asks for nothing if the deploy is refused anyway', async (t) => {
     const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env, database: true }) });
     computer.core.keptData.push('shop');
-    computer.core.databases.plan = async (_, app) => ({ app, further: [], existing: 'kept' });
+    computer.core.databases.plan = async (_, app) => ({ app, additional: [], existing: 'kept' });
     const { text, shown } = await useTool('deis_deploy', {}, answering(SECRET));
     assert.match(text, /^Error: Nothing was changed/);
     assert.match((await useTool('deis_plan')).text, /^(?!.*carry it out)[^]*has kept the data of an earlier app/);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { nameApps } from '../../../src/core/deploy/file/appFile';
-import { offerOwnValues } from '../../../src/core/deploy/file/ownValues';
+import { offerEnvFiles } from '../../../src/core/deploy/file/offeredVariables';
 import { parseAppFile } from '../../../src/core/deploy/file/parse';
 import { readTables } from '../../../src/core/deploy/file/readTables';
 import { NO_APP } from '../../../src/core/deploy/flow/file/readDeclared';
@@ -87,8 +87,8 @@ export const having = (...ids: string[]): Choices => ({ own: new Map([['site', n
 export async function withEnv({ folder, file, draft, values, missing }: Made) {
   const secrets = missing.map((name) => ({ name }));
   const receivers = nameApps(file, 'shop').map((declared) => ({ declared, live: NO_APP, secrets, draft: undefined }));
-  const offered = (await offerOwnValues(folderReader, folder, receivers, assert.fail)).at(-1)?.values ?? [];
-  const sent = [...draft.apps.flatMap((each) => each.envValues), ...offered.filter(({ withheld }) => !withheld)];
+  const offered = (await offerEnvFiles(folderReader, folder, receivers, assert.fail)).at(-1)?.values ?? [];
+  const sent = [...draft.apps.flatMap((each) => each.envFileVariables), ...offered.filter(({ withheld }) => !withheld)];
   return { ...values, ...Object.fromEntries(sent.map(({ name, value }) => [name, value])) };
 }
 

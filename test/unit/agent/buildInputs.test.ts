@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planBuildInputs, withIsolation, type AppValues } from '../../../src/agent/deploy/buildInputs';
+import { planBuildInputs, withIsolation, type AppVariables } from '../../../src/agent/deploy/buildInputs';
 import { adviseOnSyntax, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
 
-const plan = (steps: string, values: Partial<AppValues>) =>
+const plan = (steps: string, values: Partial<AppVariables>) =>
   planBuildInputs(`FROM a\n${steps}`, { config: {}, listed: [], fromFiles: {}, ...values });
 
 describe('The values of a build', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planBuildInputs } from '../../../src/agent/deploy/buildInputs';
-import { senderOf, settlePublicFiles } from '../../../src/agent/deploy/keptPublicValues';
-import { joinPublicFiles, type PublicFiles } from '../../../src/core/deploy/source/publicValues';
+import { senderOf, settlePublicFiles } from '../../../src/agent/deploy/keptPublicVariables';
+import { joinPublicFiles, type PublicFiles } from '../../../src/core/deploy/source/publicVariables';
 
 /** Builds one after the other, and gives the inputs of the second. */
 function buildTwice(first: PublicFiles, second: PublicFiles) {

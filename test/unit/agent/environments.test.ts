@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { readEnvironments } from '../../../src/agent/apps/values/environments';
+import { readEnvironments } from '../../../src/agent/apps/variables/environments';
 import { applyServices } from '../../../src/agent/apps/containers/services';
-import { sparePasswordOf } from '../../../src/agent/apps/values/spareLogin';
+import { sparePasswordOf } from '../../../src/agent/apps/variables/spareLogin';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { readState } from '../../../src/agent/cluster/state';
 import { AgentError } from '../../../src/agent/errors';

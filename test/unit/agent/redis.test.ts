@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { checkValues, withDatabase, withoutReplacedValues } from '../../../src/agent/apps/values/databaseValues';
+import {
+  checkVariables,
+  withDatabase,
+  withoutReplacedVariables,
+} from '../../../src/agent/apps/variables/databaseVariables';
 import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import type { RedisCopy, Store } from '../../../src/agent/cluster/redisRecord';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
@@ -153,8 +157,8 @@ describe('Redis in the rest of the cluster', () => {
     const app = { name: 'shop', redis: { url: 'redis://ours' } } as AppRecord;
     const own = { config: { REDIS_URL: 'redis://own', A: '1' } };
     assert.deepEqual(withDatabase({ redis: {} }, own).config, own.config);
-    assert.deepEqual(withoutReplacedValues(app, own).config, { A: '1' });
+    assert.deepEqual(withoutReplacedVariables(app, own).config, { A: '1' });
     assert.deepEqual(withDatabase(app, { config: {} }).config, { REDIS_URL: 'redis://ours' });
-    assert.throws(() => checkValues(app, { config: {} }, own.config), /run Destroy Redis first/);
+    assert.throws(() => checkVariables(app, { config: {} }, own.config), /run Destroy Redis first/);
   });
 });

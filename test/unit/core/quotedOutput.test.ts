@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { hideUnstoredValues } from '../../../src/agent/apps/values/hideOutput';
+import { hideUnstoredValues } from '../../../src/agent/apps/variables/hideOutput';
 import { parseCommandLine } from '../../../src/agent/terminal/parse';
-import { leadsToData } from '../../../src/core/model/data/dataValues';
+import { leadsToData } from '../../../src/core/model/data/dataVariables';
 import { hideInCause } from '../../../src/core/hiding/hideInCause';
 import { hideGivenValues } from '../../../src/core/hiding/hideValues';
 

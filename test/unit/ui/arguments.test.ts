@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../src/core/model/errors';
 import { readProcesses } from '../../../src/ui/apps/scale';
-import { readValues } from '../../../src/ui/apps/setConfig';
+import { readVariables } from '../../../src/ui/apps/setConfig';
 import { readArguments } from '../../../src/ui/arguments';
 import { readDeployArguments } from '../../../src/ui/deploy/deployArguments';
 
@@ -51,14 +51,14 @@ describe('The argument object of a command', () => {
 
   it('An object keeps every key, and is neither empty nor a list', () => {
     const values = { constructor: 'a', prototype: null };
-    assert.deepEqual(readValues(readArguments({ values })), values);
+    assert.deepEqual(readVariables(readArguments({ values })), values);
     assert.deepEqual(readProcesses(readArguments({ processes: { constructor: 2 } })), { constructor: 2 });
     for (const processes of [{}, [1], { web: '2' }, null])
       rejects(() => readProcesses(readArguments({ processes })), /"processes" must be an object with a number/);
   });
 
   it('An error repeats neither a variable nor a login', () => {
-    rejects(() => readValues(readArguments({ values: { A: 'tea', B: 1 } })), /^"values" must be an object(?!.*tea)/);
+    rejects(() => readVariables(readArguments({ values: { A: 'tea', B: 1 } })), /^"values" must be an object(?!.*tea)/);
     const args = readArguments({ app: 'shop', image: 'nginx', login: { password: 'tea' } });
     rejects(() => readDeployArguments({} as never, args), /^"login" must be an object(?!.*tea)/);
   });

@@ -2,7 +2,7 @@
 import type { AppChanges } from '../../../core/ports/apps';
 import { settingsOf, withSettings, type AppRecord } from '../../cluster/appRecord';
 import type { Change } from './change';
-import { withValues } from '../values/databaseValues';
+import { withVariables } from '../variables/databaseVariables';
 
 export interface Changes {
   readonly values?: Readonly<Record<string, string | null>>;
@@ -37,5 +37,5 @@ export function withChanges(given: AppRecord, { settings, scale }: Changes): App
 export const asIfChanged = (change: Change, changes: Changes): Change => ({
   ...change,
   old: withChanges(change.old, changes),
-  data: withValues(change.data, changes.values ?? {})?.data ?? change.data,
+  data: withVariables(change.data, changes.values ?? {})?.data ?? change.data,
 });

@@ -13,7 +13,7 @@ import { describeLateRouters, waitForRouters } from '../../router/waitForRouters
 import type { Stream } from '../../stream';
 import { log, now, SECOND, sleep } from '../../system/timing';
 import type { Agent } from '../agent';
-import { warnOfLostDatabases } from '../values/databaseValues';
+import { warnOfLostDatabases } from '../variables/databaseVariables';
 import { runReleaseCommand, type ReleaseWatch } from '../containers/oneOff';
 import { rollOutWithConnections } from './freeConnections';
 import { tasksOf } from './rollOut';
@@ -33,7 +33,7 @@ import { withCommandSource } from './commandSource';
 import { createTables, namingAppliedSql } from '../sql/createTables';
 import { hashesAfter } from '../sql/gaps';
 import type { Tables } from '../../../core/model/deploys/tables';
-import { hideUnstoredValues } from '../values/hideOutput';
+import { hideUnstoredValues } from '../variables/hideOutput';
 import { gate, type Pass } from './gate';
 import type { Proposal } from '../proposal';
 

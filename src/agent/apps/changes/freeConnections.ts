@@ -14,7 +14,7 @@ import type { Agent } from '../agent';
 import { serviceTargets } from '../containers/services';
 import type { ChangeKind } from '../releases/changeKind';
 import { withRestart } from '../releases/releases';
-import { spareRoleOf } from '../values/spareLogin';
+import { spareRoleOf } from '../variables/spareLogin';
 import { OneByOne } from './oneByOne';
 import { rollOut, rollOutInTurn, type RollOut } from './rollOut';
 import { findShortage, hasTakenAll, waitForStopped } from './shortage';

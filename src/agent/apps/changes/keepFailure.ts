@@ -17,7 +17,7 @@ const sourceOf = ({ releases }: AppRecord, what: string) => ({
 });
 
 /** For the text of a kept line. */
-export const isFailedChangeOfValues = (line: string): boolean => line.startsWith(`[deis] ${subjectOf('config')}`);
+export const isFailedChangeOfVariables = (line: string): boolean => line.startsWith(`[deis] ${subjectOf('config')}`);
 
 export function keepFailure({ traffic }: Agent, app: AppRecord, what: ChangeKind, error: unknown): void {
   const { code = '', lines } = error instanceof AgentError ? error : {};

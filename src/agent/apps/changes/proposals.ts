@@ -4,7 +4,7 @@ import type { Agent } from '../agent';
 import { withChanges, type Changes } from './appChanges';
 import type { ChangeKind } from '../releases/changeKind';
 import { withRestart } from '../releases/releases';
-import { withValues } from '../values/databaseValues';
+import { withVariables } from '../variables/databaseVariables';
 import { newAppRecord, readApp, type AppRecord } from '../../cluster/appRecord';
 import { readRelease, type ReleaseData } from '../../cluster/releaseRecord';
 import { hasCode } from '../../errors';
@@ -26,7 +26,7 @@ export function proposeDeploy(
   deploy: NonNullable<Proposal['deploy']>,
 ): Proposal {
   const { app } = proposeRestart('deploy', old);
-  const after = withValues(data, changes?.values ?? {})?.data ?? data;
+  const after = withVariables(data, changes?.values ?? {})?.data ?? data;
   return { what: 'deploy', old, app: changes ? withChanges(app, changes) : app, data: { before: data, after }, deploy };
 }
 

@@ -12,7 +12,7 @@ import { stepEvent, type LogLine } from '../../../protocol';
 import { Durations, every, MINUTE, now, SECOND } from '../../system/timing';
 import { isMissingFolder } from '../containers/folderMount';
 import { findOnlyChange } from '../releases/onlyChange';
-import { hideInError, printerOf } from '../values/hideOutput';
+import { hideInError, printerOf } from '../variables/hideOutput';
 import { readLastLines } from '../logs/logs';
 import { watchLostTasks } from '../containers/lostTasks';
 import { withRestart } from '../releases/releases';

@@ -6,7 +6,7 @@ import type { ReleaseData } from '../../cluster/releaseRecord';
 import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../../docker/api';
 import { LABEL, NANOSECONDS } from '../../docker/containers';
 import { AgentError } from '../../errors';
-import { withDatabase } from '../values/databaseValues';
+import { withDatabase } from '../variables/databaseVariables';
 import { mountedFolder } from './folderMount';
 import { serviceSpec, type ServiceTarget } from './serviceSpec';
 

@@ -18,7 +18,7 @@ import { describeCommit, type History } from '../../../core/model/deploys/commit
 import { joinNames } from '../../../core/model/format';
 import type { AppChanges } from '../../../core/ports/apps';
 import { asIfChanged } from '../changes/appChanges';
-import { withValues } from '../values/databaseValues';
+import { withVariables } from '../variables/databaseVariables';
 import { refuseAhead } from '../changes/gate';
 import { proposeDeploy } from '../changes/proposals';
 
@@ -106,7 +106,7 @@ export async function deployPush(
     await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
     const { data } = built;
     const old = { ...changed.old, base: built.base };
-    const values = changes && withValues(change.data, changes.values)?.summary;
+    const values = changes && withVariables(change.data, changes.values)?.summary;
     app = withDeploy(stream, { ...change, old }, data, { ...input, values, commit: input.commit?.id });
     const proposal = proposeDeploy(change, changes, { ...deploy, build: data.build });
     return { app, data, tables: input.tables, proposal };

@@ -10,10 +10,10 @@ import type { Stream } from '../../stream';
 import { HOUR, log } from '../../system/timing';
 import type { Agent } from '../agent';
 import { asIfChanged, withChanges } from '../changes/appChanges';
-import { checkNewValues } from '../appStreams';
+import { checkNewVariables } from '../appStreams';
 import { buildRelease, overtaken } from './buildRelease';
 import { applyChange, beginChange, withLock, type Change, type Wanted } from '../changes/change';
-import { withValues } from '../values/databaseValues';
+import { withVariables } from '../variables/databaseVariables';
 import { announceJobs, announcePauses, withDeploy } from './deploy';
 import { readPlannedApp } from '../releases/keptPlans';
 import { keepFailure } from '../changes/keepFailure';
@@ -60,12 +60,12 @@ async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data
   );
   if (changed.length > 0)
     throw new AgentError('busy', `${joinNames(changed)} of ${app} was changed since this deploy began. Deploy again.`);
-  checkNewValues(stream, old, data, changes.values);
+  checkNewVariables(stream, old, data, changes.values);
   await checkSettings(app, changes.settings);
 }
 
 function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change, build: Build | undefined): Wanted {
-  const changed = withValues(before, turn.changes.values);
+  const changed = withVariables(before, turn.changes.values);
   const data = { ...(changed?.data ?? before), build };
   const app = withDeploy(stream, { id, old: withChanges(old, turn.changes) }, data, {
     ...turn,

@@ -1,7 +1,7 @@
 /** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the files that the deploy has chosen run. */
 import { APP_FILE, fieldId, isOfDraft } from '../../../core/model/apps/appFile';
 import { joinNames } from '../../../core/model/format';
-import { describeEntries, SQL_DOUBTS } from '../../../core/model/deploys/sqlNotes';
+import { describeEntries, SQL_CAVEATS } from '../../../core/model/deploys/sqlNotes';
 import {
   createsTables,
   listSqlFiles,
@@ -38,11 +38,11 @@ function describeSkipped(
   settled?: ReadonlySet<string>,
 ): string | undefined {
   // No database gets these unasked.
-  const isDoubtful = (file: string): boolean =>
+  const isUncertain = (file: string): boolean =>
     notes.some((each) => each.file === file && each.doubt !== undefined) && !sql.some((each) => each.file === file);
   const changed = Object.keys(hashes).filter(
     (file) =>
-      !settled?.has(file) && !isDoubtful(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),
+      !settled?.has(file) && !isUncertain(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),
   );
   if (changed.length === 0) return undefined;
   const files = joinNames(changed);
@@ -70,7 +70,7 @@ const describeLeftOut = (notes: readonly SqlNote[] = []): string[] =>
     describeEntries(notes) ?? [],
     notes.flatMap(({ file, doubt }) =>
       doubt === 'missing'
-        ? `The empty database has not got ${file}, because ${SQL_DOUBTS.missing}. Deploy from the folder that has it.`
+        ? `The empty database has not got ${file}, because ${SQL_CAVEATS.missing}. Deploy from the folder that has it.`
         : [],
     ),
   ].flat();

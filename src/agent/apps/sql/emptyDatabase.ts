@@ -7,7 +7,7 @@ import type { ReleaseData } from '../../cluster/releaseRecord';
 import { AgentError } from '../../errors';
 import { runProgram } from '../../system/program';
 import { reportIfUnexpected } from '../../system/unexpected';
-import { withDatabase } from '../values/databaseValues';
+import { withDatabase } from '../variables/databaseVariables';
 import { withLogins } from '../containers/oneOff';
 
 const CHECK_MS = 20 * SECOND;

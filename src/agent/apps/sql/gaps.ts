@@ -43,8 +43,8 @@ const listReleased = ({ tableHashes = {}, tableCodeHashes }: Judged['app']): Sql
   Object.entries(tableHashes).map(([file, hash]) => ({ file, hash, codeHash: tableCodeHashes?.[hash] }));
 
 function isOfInit({ sql, notes = [] }: Tables, { file, hash }: SqlFileHash): boolean {
-  const isDoubtful = notes.some((each) => each.file === file && each.doubt !== undefined);
-  return hash !== SKIPPED_HASH && (sql.some((each) => each.file === file) || !isDoubtful);
+  const isUncertain = notes.some((each) => each.file === file && each.doubt !== undefined);
+  return hash !== SKIPPED_HASH && (sql.some((each) => each.file === file) || !isUncertain);
 }
 
 const isUnanswered =

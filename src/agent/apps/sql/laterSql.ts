@@ -1,5 +1,5 @@
 /** The SQL files that a project gets after its database has tables. One runs only if this deploy has chosen it. */
-import { findDoubts } from '../../../core/deploy/sql/offer';
+import { findCaveats } from '../../../core/deploy/sql/offer';
 import { joinNames } from '../../../core/model/format';
 import { APP_FILE } from '../../../core/model/apps/appFile';
 import { describeEntries } from '../../../core/model/deploys/sqlNotes';
@@ -85,16 +85,16 @@ export function describeIncluded(texts: readonly SqlText[], recorded: (file: str
 }
 
 export function describeOpen(tables: Tables, { added: all, unknown }: OpenSqlFiles): string[] {
-  const doubtful = [...findDoubts(tables, all)];
-  const added = all.filter((file) => !doubtful.some(([each]) => each === file));
+  const uncertain = [...findCaveats(tables, all)];
+  const added = all.filter((file) => !uncertain.some(([each]) => each === file));
   const how = "Run Deploy App on the app's row in VS Code";
   const has = added.length === 1 ? 'is new, and has' : 'are new, and have';
   const it = added.length === 1 ? 'it' : 'them';
   return [
     added.length > 0 &&
       `${joinNames(added)} ${has} not been applied to the database, so code that needs ${it} will fail. ${how} to apply or dismiss ${it}.`,
-    ...[...new Set(doubtful.map(([, reason]) => reason))].map((reason) => {
-      const files = joinNames(doubtful.flatMap(([file, each]) => (each === reason ? file : [])));
+    ...[...new Set(uncertain.map(([, reason]) => reason))].map((reason) => {
+      const files = joinNames(uncertain.flatMap(([file, each]) => (each === reason ? file : [])));
       return `The deploy has not applied ${files}. Such a file does not run unless you choose it, because ${reason}. ${how} to choose or dismiss it.`;
     }),
     unknown.length > 0 &&

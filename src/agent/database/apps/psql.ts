@@ -4,7 +4,7 @@ import { databaseNameOf } from '../../../protocol/database/apps';
 import { POSTGRES_PROGRAMS } from '../../../protocol/database/server';
 import { callOwnAgent } from '../../system/callOwnAgent';
 import { SOCKET_ENV } from '../sql';
-import { chooseLogin } from '../../apps/values/spareLogin';
+import { chooseLogin } from '../../apps/variables/spareLogin';
 
 /** Runs in the process that has the terminal, as the node's login user. Resolves with the exit code. */
 export async function runPsql(app: string): Promise<number> {

@@ -1,6 +1,6 @@
 /** The role behind a database's spare login. */
 import { DATABASE_PREFIX } from '../../../protocol/database/apps';
-import { SPARE_CONNECTIONS, SPARE_PREFIX, sparePasswordOf, spareRoleOf } from '../../apps/values/spareLogin';
+import { SPARE_CONNECTIONS, SPARE_PREFIX, sparePasswordOf, spareRoleOf } from '../../apps/variables/spareLogin';
 import { quoteName, quoteText } from '../sql';
 
 /** For a query in which `app` is a row of pg_roles: what was set with ALTER ROLE, such as a search path, and the switch to that role. */

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { Piece } from '../../../core/deploy/sql/lexer';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
-import { chooseLogin } from '../../apps/values/spareLogin';
+import { chooseLogin } from '../../apps/variables/spareLogin';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { ALLOW_MODDATETIME } from '../moddatetime';
 import { restrictedPsql, runInBackground } from '../programs';

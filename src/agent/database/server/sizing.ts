@@ -2,7 +2,7 @@
 import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../../protocol/database/server';
-import { SPARE_CONNECTIONS } from '../../apps/values/spareLogin';
+import { SPARE_CONNECTIONS } from '../../apps/variables/spareLogin';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { ROOM } from '../../limits/databaseRoom';
 

@@ -2,13 +2,13 @@
 import { Readable } from 'node:stream';
 import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/release/deployNotes';
 import { withoutWorkers } from '../../../core/model/apps/modes';
-import { furtherNameOf } from '../../../core/model/data/databaseNames';
+import { additionalNameOf } from '../../../core/model/data/databaseNames';
 import { formatSize } from '../../../core/model/format';
 import { describeLackingSql } from '../../../core/model/data/restore';
 import { stepEvent, type Input, type Result } from '../../../protocol';
 import type { Agent, Handlers } from '../../apps/agent';
 import { changeApp, type Change, type Wanted } from '../../apps/changes/change';
-import { withValues } from '../../apps/values/databaseValues';
+import { withVariables } from '../../apps/variables/databaseVariables';
 import { checkRoom, waitForCopies } from '../../apps/deploys/distribute';
 import { withRelease } from '../../apps/releases/releases';
 import { waitForVisit } from '../../apps/visit';
@@ -55,7 +55,7 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   const settings = { ...saved.settings, primaryDomain, paths: [], ...taken, ...old.settings };
   let app = withSettings({ ...old, plan: saved.plan, tableHashes: saved.tableHashes }, settings);
   for (const { id: database, scheme } of saved.databases) {
-    const name = furtherNameOf(database);
+    const name = additionalNameOf(database);
     const url = linkOf(old, name)?.url;
     if (url === undefined)
       throw new AgentError('notFound', `The database ${database} is missing. Run Restore Cluster again.`);
@@ -63,7 +63,7 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   }
   const restored = { ...saved.release, build: undefined };
   // Variables that the user has set in the meantime stay.
-  const data = withValues(restored, own.config)?.data ?? restored;
+  const data = withVariables(restored, own.config)?.data ?? restored;
   app = withRelease({ ...app, formerScale: scaleOf(old, saved), stopped: saved.stopped }, id, SUMMARY, data);
   return { app: withStage(app, saved.release.build === undefined ? 'done' : 'start'), data };
 }

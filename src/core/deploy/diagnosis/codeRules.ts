@@ -11,7 +11,7 @@ import {
   type Output,
   type Rule,
 } from './rule';
-import { PLACEHOLDER_MARK } from '../../model/apps/buildValues';
+import { PLACEHOLDER_MARK } from '../../model/apps/buildVariables';
 
 /** The modules that each version of Python, or its image, no longer has. */
 const REMOVED_MODULES = [

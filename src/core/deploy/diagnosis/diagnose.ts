@@ -7,7 +7,15 @@ import { INSTALL_RULES } from './installRules';
 import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
 import { quote, type Diagnosis, type Output, type Rule, type Source } from './rule';
-import { advise, mayBeWorker, noValues, refusedHost, SETUP_RULES, TABLE_RULES, unknownService } from './setupRules';
+import {
+  advise,
+  mayBeWorker,
+  missingVariables,
+  refusedHost,
+  SETUP_RULES,
+  TABLE_RULES,
+  unknownService,
+} from './setupRules';
 import { SERVICE_RULES } from './serviceRules';
 import { lacksGitHistory } from './gitHistory';
 
@@ -80,7 +88,7 @@ function fitToChange(found: Diagnosis, output: Output): Diagnosis {
   // A variable may lead to a database that lacks the tables.
   const stillTrue = [...SERVICE_RULES, ...(onlyChange === 'variables' ? TABLE_RULES : [])];
   if (stillTrue.some((rule) => rule(output)?.cause === found.cause)) return found;
-  const isMissing = noValues(output)?.cause === found.cause;
+  const isMissing = missingVariables(output)?.cause === found.cause;
   const nextStep = SUSPECTS[onlyChange];
   if (isMissing) return advise(found.cause, nextStep);
   return { cause: found.advice === undefined ? found.cause : quoteError(output), nextStep };

@@ -5,7 +5,7 @@ import { DATABASE_VARIABLE } from '../../model/data/database';
 import { joinNames, MAX_NAMES } from '../../model/format';
 import { REDIS_VARIABLE } from '../../model/data/redis';
 import { interactivePushOf } from '../../model/deploys/releaseCommands';
-import { findMissingValues } from './missingValues';
+import { findMissingVariables } from './missingVariables';
 import type { Fix } from '../../model/deploys/deployFailure';
 import { rule, search, type AppFacts, type Diagnosis, type Rule } from './rule';
 
@@ -16,7 +16,7 @@ export function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
 
 const IN_FILE = `If the folder has a ${APP_FILE}, you can write variables under "env" there, and a secret as { "ask": true }.`;
 
-const setValues = (cause: string, action: string, values: Record<string, string>): Diagnosis =>
+const setVariables = (cause: string, action: string, values: Record<string, string>): Diagnosis =>
   advise(cause, `${action} with Set App Configuration, then deploy again. ${IN_FILE}`, { kind: 'setValues', values });
 
 const notInBuild = (store: string): Diagnosis => ({
@@ -69,7 +69,7 @@ const addDatabase = (cause: string, { name, hasDatabase }: AppFacts, detail = ''
 
 const noDatabase: Rule = ({ text, step, app }) => {
   const isMissing =
-    findMissingValues(text).includes(DATABASE_VARIABLE) ||
+    findMissingVariables(text).includes(DATABASE_VARIABLE) ||
     NO_DATABASE.some((message) => message.test(text)) ||
     showsNoServer(text, 5432, 'postgres|postgresql|pg');
   if (!isMissing) return undefined;
@@ -80,7 +80,8 @@ const noDatabase: Rule = ({ text, step, app }) => {
 };
 
 const noRedis: Rule = ({ text, step, app }) => {
-  if (!findMissingValues(text).includes(REDIS_VARIABLE) && !showsNoServer(text, 6379, 'redis|valkey')) return undefined;
+  if (!findMissingVariables(text).includes(REDIS_VARIABLE) && !showsNoServer(text, 6379, 'redis|valkey'))
+    return undefined;
   if (step !== undefined) return notInBuild('Redis');
   if (app === undefined) return advise('The app finds no Redis.', `It must have one, and read ${REDIS_VARIABLE}.`);
   if (app.hasRedis)
@@ -92,8 +93,8 @@ const noRedis: Rule = ({ text, step, app }) => {
   return advise(cause, 'Run Add Redis, then deploy again.', { kind: 'addRedis' });
 };
 
-export const noValues: Rule = ({ text, step, app }) => {
-  const names = findMissingValues(text).filter((name) => !app?.configNames.includes(name));
+export const missingVariables: Rule = ({ text, step, app }) => {
+  const names = findMissingVariables(text).filter((name) => !app?.configNames.includes(name));
   if (names.length === 0) return undefined;
   if (step !== undefined)
     return {
@@ -105,7 +106,7 @@ export const noValues: Rule = ({ text, step, app }) => {
   const verb = asked.length === 1 ? 'is' : 'are';
   const action = asked.length === 1 ? 'Set it' : 'Set them';
   const values = Object.fromEntries(asked.map((name) => [name, '']));
-  return setValues(`${app.name} needs ${joinNames(asked)}, which ${verb} not set.`, action, values);
+  return setVariables(`${app.name} needs ${joinNames(asked)}, which ${verb} not set.`, action, values);
 };
 
 const noSqliteFile = rule([/\bno such table: \w/], (_, { app }) => {
@@ -165,7 +166,7 @@ const noTable = rule([NO_TABLE], (_, { text, app, isReleaseCommand = false }) =>
 /** Miniflux migrates its database itself, but only on request. */
 const oldSchema = rule([/the database schema is not up to date: current=v/], (_, { app }) => {
   const values = { RUN_MIGRATIONS: '1' };
-  return app && setValues(`The database of ${app.name} lacks its tables.`, 'Set RUN_MIGRATIONS to 1', values);
+  return app && setVariables(`The database of ${app.name} lacks its tables.`, 'Set RUN_MIGRATIONS to 1', values);
 });
 
 const VITE_HOSTS = '__VITE_ADDITIONAL_SERVER_ALLOWED_HOSTS';
@@ -203,7 +204,7 @@ export const refusedHost: Rule = ({ text, app }) => {
   const names = hosts.length === 1 ? 'that name' : 'these names';
   const variable = check.variableOf?.(app);
   if (variable === undefined) return advise(cause, `Add ${names} to ${check.setting}, then deploy again.`);
-  return setValues(cause, `Put ${names} into ${variable}`, { [variable]: hosts.join(',') });
+  return setVariables(cause, `Put ${names} into ${variable}`, { [variable]: hosts.join(',') });
 };
 
 /** It comes after the rules that know which service is meant. */
@@ -217,7 +218,7 @@ export const unknownService = rule(
 );
 
 export const TABLE_RULES = [noTable, oldSchema];
-export const SETUP_RULES = [noDatabase, noRedis, noValues, noSqliteFile, ...TABLE_RULES, refusedHost];
+export const SETUP_RULES = [noDatabase, noRedis, missingVariables, noSqliteFile, ...TABLE_RULES, refusedHost];
 
 export const mayBeWorker: Rule = ({ app }) => {
   if (!app?.isNewWithoutPort) return undefined;

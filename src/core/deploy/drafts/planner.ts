@@ -33,7 +33,7 @@ export interface Decisions {
 }
 
 /** A variable from a file such as `.env` that a deploy with the drafted file would not offer by itself. It is sent only if the user chooses that. */
-export interface EnvValue {
+export interface EnvFileVariable {
   readonly name: string;
   /** With references. */
   readonly value: string;
@@ -44,7 +44,7 @@ export interface EnvValue {
 export interface AppDraft extends DraftedApp {
   /** The variables that the file only asks for, because a fresh clone does not show them. */
   readonly withheld: ReadonlyMap<string, string>;
-  readonly envValues: readonly EnvValue[];
+  readonly envFileVariables: readonly EnvFileVariable[];
   /** The names of all variables that it gets from such files on the developer's computer. */
   readonly envNames: ReadonlySet<string>;
   /** Its `uploads` takes the place of a volume that this file names. */

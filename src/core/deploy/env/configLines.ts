@@ -8,7 +8,7 @@ import { parseEnvFile, PLAIN_DOLLAR, type EnvLine } from '../../parse/envFile';
 import { describeDamage } from '../../parse/text';
 import type { FolderReader } from '../../ports/programs';
 
-export type ValueRules = Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>;
+export type VariableRules = Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>;
 
 export interface ConfigLine {
   readonly value: string;
@@ -24,7 +24,7 @@ const inDoubleQuotes = ({ written }: EnvLine): string =>
   written.startsWith('"') ? written.replaceAll('\\\\', '/') : '';
 const withoutQuotes = ({ written, isQuoted }: EnvLine): string => (isQuoted ? '' : written);
 
-const DOUBTS: readonly (readonly [holds: (line: EnvLine) => boolean, text: string])[] = [
+const CAVEATS: readonly (readonly [holds: (line: EnvLine) => boolean, text: string])[] = [
   [({ name }) => /^["']/.test(name), 'begins with a quote, which "echo" of cmd.exe keeps. Leave the quotes out.'],
   [
     ({ name }) => /^\w+(?::[\w.]+)+$/.test(name),
@@ -81,7 +81,7 @@ function fillIn(template: string, known: ReadonlyMap<string, string>, names: Rea
 }
 
 function readLine(
-  rules: ValueRules,
+  rules: VariableRules,
   line: EnvLine,
   known: ReadonlyMap<string, string>,
   names: ReadonlySet<string>,
@@ -94,8 +94,8 @@ function readLine(
     const damage = describeDamage(part);
     if (damage !== undefined) return refuse(` ${damage}.`, below);
   }
-  const [, doubt] = DOUBTS.find(([holds]) => holds(line)) ?? [];
-  if (doubt !== undefined) return refuse(` ${doubt}`);
+  const [, caveat] = CAVEATS.find(([holds]) => holds(line)) ?? [];
+  if (caveat !== undefined) return refuse(` ${caveat}`);
   if (filled === undefined)
     return refuse(
       ` has a $ that refers to a variable, but no line above it gives that value. Write the value in its place. ${AS_TEXT}`,
@@ -106,7 +106,7 @@ function readLine(
 
 /** The last line of each name. `earlier` are the variables of the files that this one overrides, to which it may refer. */
 export function readConfigLines(
-  rules: ValueRules,
+  rules: VariableRules,
   text: string,
   earlier: ReadonlyMap<string, string> = new Map(),
   options?: Parameters<typeof parseEnvFile>[1],
@@ -132,7 +132,7 @@ export function readConfigLines(
 /** The same for a file of the folder. One that is missing has no lines. A line with only a name sets nothing, as in Compose and dotenv. */
 export const readConfigFile = (
   folders: FolderReader,
-  rules: ValueRules,
+  rules: VariableRules,
   folder: string,
   file: string,
   earlier: ReadonlyMap<string, string>,
@@ -145,7 +145,7 @@ export const readConfigFile = (
 export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
 
 /** All variables of the text, or the first problem. */
-export function parseConfigLines(rules: ValueRules, text: string): ParsedConfig {
+export function parseConfigLines(rules: VariableRules, text: string): ParsedConfig {
   const read = readConfigLines(rules, text);
   if ('problem' in read) return read;
   const lines = [...read.lines];

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { EXAMPLE_FILE } from './readValues';
+import { EXAMPLE_FILE } from './readEnvVariables';
 
 /** Django projects from cookiecutter have files such as .envs/.production/.postgres. */
 const ENV_FILE = /(?:^|\/)(?:\.env(?:rc|[._-][^/]*)?|[^/]*\.env|\.envs\/.+)$/i;

@@ -1,5 +1,5 @@
 /** Reads the values of a folder's .env files, so that they can be hidden. */
-import type { NamedValue } from '../../hiding/hideValues';
+import type { EnvVariable } from '../../hiding/hideValues';
 import { parseEnvFile } from '../../parse/envFile';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
@@ -8,9 +8,9 @@ import { HAS_NO_ENV_FILES, isEnvFile } from './envFileNames';
 const LIMITS = { folders: 20_000 };
 
 /** A build may print the whole file, so it also takes a value that is a comment, or that a later line replaces. */
-export function valuesIn(text: string): NamedValue[] {
+export function valuesIn(text: string): EnvVariable[] {
   const whole = parseEnvFile(text, { skipsBareNames: true });
-  const ofLine = (line: string): NamedValue[] => {
+  const ofLine = (line: string): EnvVariable[] => {
     const setting = line.replace(/^[#\s]+/, '');
     const parsed = /^(?:export )?[\w.]+ ?=/.test(setting) ? parseEnvFile(setting) : undefined;
     if (parsed !== undefined && 'values' in parsed) return [...parsed.values];
@@ -21,14 +21,14 @@ export function valuesIn(text: string): NamedValue[] {
 }
 
 interface EnvValues {
-  readonly values: readonly NamedValue[];
+  readonly values: readonly EnvVariable[];
   /** False: a file can't be read, or there are too many folders. */
   readonly isComplete: boolean;
 }
 
 /** An example file is left out, because its values are ordinary words. */
 export async function readEnvValues(folders: FolderReader, folder: string): Promise<EnvValues> {
-  const values: NamedValue[][] = [];
+  const values: EnvVariable[][] = [];
   const unreadable: string[] = [];
   // The walk gets only folders, so that no number of files can use up its limit. No build gets a subfolder that can't be listed.
   async function list(parent: string): Promise<string[]> {

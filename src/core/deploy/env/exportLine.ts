@@ -1,6 +1,6 @@
 /** Writes a variable so that config:set, a shell and Node's --env-file read the same, where one spelling can serve them all. */
 import { formatEnvFile } from '../../parse/envFile';
-import { parseConfigLines, type ValueRules } from './configLines';
+import { parseConfigLines, type VariableRules } from './configLines';
 
 /** Who is sure to read a line as the value. */
 export type Readers = 'all' | 'configSet' | 'none';
@@ -11,7 +11,7 @@ const SPECIAL_IN_DOUBLE_QUOTES = /["`]|\$[^\s%&')+,./:;<=>\]^|}~]|\\(?:[$\\n\n]|
 const withLineFeed = (escape: string): string => (escape === '\\n' ? '\n' : escape);
 
 /** A shell runs nothing of the line, whoever its readers are. */
-export function exportLine(rules: ValueRules, name: string, value: string): { line: string; readers: Readers } {
+export function exportLine(rules: VariableRules, name: string, value: string): { line: string; readers: Readers } {
   const isReadBack = (line: string): boolean => {
     const read = parseConfigLines(rules, line);
     return 'values' in read && read.values[name] === value;

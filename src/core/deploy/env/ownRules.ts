@@ -1,9 +1,9 @@
 /** Which variables of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
 import path from 'node:path';
 import { showsSecret } from '../../hiding/showsSecret';
-import { isPublicName } from '../../model/apps/buildValues';
+import { isPublicName } from '../../model/apps/buildVariables';
 import { joinNames } from '../../model/format';
-import { ENV_FILES } from '../source/publicValues';
+import { ENV_FILES } from '../source/publicVariables';
 import { hostIn, isLocal } from './hosts';
 
 /** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */

@@ -10,7 +10,7 @@ import {
   type Fields,
 } from '../../model/apps/appFile';
 import { DEFAULT_SETTINGS } from '../../model/apps/appSettings';
-import { isSwitch, leadsToData } from '../../model/data/dataValues';
+import { isSwitch, leadsToData } from '../../model/data/dataVariables';
 import { variableOf } from '../../model/data/databaseNames';
 import { REDIS_VARIABLE } from '../../model/data/redis';
 import type { NamedApp } from './appFile';

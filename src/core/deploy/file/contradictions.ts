@@ -31,7 +31,7 @@ export function checkReference([first = '', ...rest]: readonly string[], keys: r
   return checkWord(rest.slice(Number(rest.length > 1)).join('.'), DATABASE_FIELDS, 'a field of a database');
 }
 
-function checkValue(app: DeclaredApp, name: string, keys: readonly string[]): string | undefined {
+function checkVariable(app: DeclaredApp, name: string, keys: readonly string[]): string | undefined {
   const value = app.env?.[name];
   const text = typeof value === 'string' ? value : '';
   if (app.redis === true && name === REDIS_VARIABLE)
@@ -54,7 +54,7 @@ function* checkApp(app: DeclaredApp, apps: readonly DeclaredApp[]): Generator<[s
       ['paths', prefix],
       checkWord(typeof target === 'string' ? target : target.app, others, 'another app of this file'),
     ];
-  for (const name of Object.keys(app.env ?? {})) yield [['env', name], checkValue(app, name, keys)];
+  for (const name of Object.keys(app.env ?? {})) yield [['env', name], checkVariable(app, name, keys)];
   const twin = apps.find(({ internalName }) => internalName !== undefined && internalName === app.internalName);
   if (twin !== undefined && twin !== app)
     yield [['internalName'], `"${twin.key}" has the same internal name. Change one.`];

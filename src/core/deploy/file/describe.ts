@@ -29,7 +29,7 @@ function describeCommand({ name, text, live, isLiveRecorded }: Difference): stri
 
 const WAS_REMOVED = ', although it was removed from the app';
 
-function describeValue(difference: Difference): string {
+function describeVariable(difference: Difference): string {
   const { name, text, live, isLiveRecorded, verdict } = difference;
   if (text === undefined) return `Remove ${name}`;
   const sets = `Set ${name} to ${show(text)}`;
@@ -68,7 +68,7 @@ const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> =
   sticky: ({ text }) => `Turn sticky sessions ${text === 'true' ? 'on' : 'off'}`,
   internalName: ({ text }) =>
     text === undefined ? 'Remove its internal name' : `Let the other apps reach it at http://${text}`,
-  value: describeValue,
+  value: describeVariable,
   secret: ({ name, text, verdict }) =>
     `${text === 'generate' ? 'Generate' : 'Ask for'} ${name}${verdict === 'conflict' ? WAS_REMOVED : ''}`,
   buildValue: ({ name }) => `Let its build read ${name}`,

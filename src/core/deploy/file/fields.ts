@@ -58,7 +58,7 @@ export const lacksCount = ({ processes }: AppKeys, type: string): boolean => pro
 export const liveValue = (config: LiveApp['config'], name: string): string | undefined =>
   Object.hasOwn(config, name) ? config[name] : undefined;
 
-function valueEntry([name, value]: [string, NonNullable<AppKeys['env']>[string]]): Entry {
+function variableEntry([name, value]: [string, NonNullable<AppKeys['env']>[string]]): Entry {
   if (typeof value === 'string') return ['value', name, value];
   if (value.generate !== undefined) return ['secret', name, 'generate'];
   return ['secret', name, value.optional === true ? 'optional' : 'ask'];
@@ -93,7 +93,7 @@ export function declaredFields(app: NamedApp, apps: readonly NamedApp[]): Fields
     ['health', '', app.health],
     ['sticky', '', app.stickySessions],
     ['internalName', '', app.internalName],
-    ...Object.entries(app.env ?? {}).map(valueEntry),
+    ...Object.entries(app.env ?? {}).map(variableEntry),
     ...(app.buildEnv ?? []).map((name): Entry => ['buildValue', name, PRESENT]),
   ]);
 }

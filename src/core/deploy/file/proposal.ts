@@ -4,7 +4,7 @@ import type { NamedApp } from './appFile';
 import type { Difference } from './compare';
 import { describeChange } from './describe';
 import type { LiveApp } from './fields';
-import type { OwnChoice } from './ownValues';
+import type { EnvFileChoice } from './offeredVariables';
 import { closedBy, exposedBy, replacesData, startsWebByDefault } from './risks';
 
 export interface ProposedChange {
@@ -47,7 +47,7 @@ export interface FileProposal {
   readonly changes: readonly ProposedChange[];
   readonly secrets: readonly OpenSecret[];
   /** What the .env files have for the apps. It is sent only if the user chooses one of these. */
-  readonly ownValues: readonly OwnChoice[];
+  readonly envFiles: readonly EnvFileChoice[];
   readonly stores: readonly NewStore[];
   /** What stays as it is, although the file says otherwise. */
   readonly notices: readonly string[];

@@ -1,6 +1,6 @@
 /** The changes of a file that only a user in the editor may agree to. */
 import { fieldId } from '../../model/apps/appFile';
-import { addressIn } from '../../model/data/dataValues';
+import { addressIn } from '../../model/data/dataVariables';
 import type { Difference } from './compare';
 import { lacksCount, pathOf, type LiveApp } from './fields';
 import { referencesIn, refersToStore, STORES } from './references';

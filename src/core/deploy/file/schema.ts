@@ -3,13 +3,13 @@
  * editor completes and explains the keys. Released keys never change their meaning.
  */
 import * as v from 'valibot';
-import { MAX_FURTHER_DATABASES } from '../../defaults/database';
+import { MAX_ADDITIONAL_DATABASES } from '../../defaults/database';
 import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES, SETTING_LIMITS, STOP_SECONDS } from '../../defaults/apps';
 import { PATH_LIMITS } from '../../defaults/router';
 import { FILE_LIMITS, TABLE_LIMITS } from '../../defaults/deploy';
 import { prefixProblem } from '../../model/apps/appPaths';
 import { healthCheckProblem, internalNameProblem } from '../../model/apps/appSettings';
-import { furtherNameProblem } from '../../model/data/databaseNames';
+import { additionalNameProblem } from '../../model/data/databaseNames';
 import { folderPathProblem } from '../../model/data/folders';
 import { quoted } from '../../model/nameRules';
 import { nearest } from '../../model/nearest';
@@ -68,8 +68,11 @@ const list = <Item extends v.GenericSchema>(item: Item, most: number) =>
     v.maxLength(most, `The list can have at most ${most} entries.`),
   );
 
-const record = <Value extends v.GenericSchema>(name: v.GenericSchema<string>, value: Value, most: number) =>
-  v.pipe(v.record(name, value, NOT_OBJECT), v.maxEntries(most, `This can have at most ${most} entries.`));
+const record = <VariableSchema extends v.GenericSchema>(
+  name: v.GenericSchema<string>,
+  value: VariableSchema,
+  most: number,
+) => v.pipe(v.record(name, value, NOT_OBJECT), v.maxEntries(most, `This can have at most ${most} entries.`));
 
 const matching = (pattern: RegExp, message: string) => v.pipe(Text, v.regex(pattern, message));
 
@@ -88,7 +91,7 @@ const AppKey = matching(
   new RegExp(`^(?!(?:database|redis)$|-)[a-z0-9-]{0,${MAX_KEY_LENGTH - 1}}[a-z0-9]$`),
   `The key of an app has up to ${MAX_KEY_LENGTH} lowercase letters, digits and dashes, and is neither "database" nor "redis".`,
 );
-const ValueName = matching(
+const VariableName = matching(
   new RegExp(`^[A-Za-z_]\\w{0,${APP_LIMITS.configKey - 1}}$`),
   `The name of a variable has up to ${APP_LIMITS.configKey} letters, digits and underscores, and does not begin with a digit.`,
 );
@@ -128,7 +131,7 @@ const Secret = v.pipe(
   ),
 );
 
-const Value = v.union(
+const VariableSchema = v.union(
   [
     v.pipe(
       matching(/^[^\0]*$/, 'A value must not contain a NUL byte.'),
@@ -171,10 +174,10 @@ const Database = object({
     list(
       checked(
         /^[a-z][a-z0-9]*$/,
-        furtherNameProblem,
+        additionalNameProblem,
         'The name of a database has lowercase letters and digits, and begins with a letter.',
       ),
-      MAX_FURTHER_DATABASES,
+      MAX_ADDITIONAL_DATABASES,
     ),
   ),
   vector: key('Turns on the extension pgvector.', Switch),
@@ -274,11 +277,11 @@ const App = object({
   ),
   env: key(
     'The environment variables. Each is a text, { "generate": true } or { "ask": true }. A text may refer to ${{database.url}}, ${{redis.url}}, and to an app by its key, as in ${{api.url}}, ${{api.host}} or ${{api.internalUrl}}.',
-    record(ValueName, Value, FILE_LIMITS.values),
+    record(VariableName, VariableSchema, FILE_LIMITS.values),
   ),
   buildEnv: key(
     'The names of the variables that the build gets as ARG. Public ones, such as VITE_*, need not be listed.',
-    list(ValueName, SETTING_LIMITS.buildValues),
+    list(VariableName, SETTING_LIMITS.buildValues),
   ),
 });
 export type AppKeys = v.InferOutput<typeof App>;

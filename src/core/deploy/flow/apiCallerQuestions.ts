@@ -33,7 +33,7 @@ export async function findStoreRefusal(
     const found = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
       databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
     );
-    if ([found, ...found.further].some(({ existing }) => existing === 'kept'))
+    if ([found, ...found.additional].some(({ existing }) => existing === 'kept'))
       return describeKeptData({ cluster, app });
     if (found.setup?.hasSmallNodes === true && isBilled(cluster))
       return `The nodes of ${cluster.name} are too small for a database. Run Resize Nodes, ${IN_EDITOR}.`;
@@ -107,7 +107,7 @@ export function apiCallerQuestions(
     duringRollout: () => ({}),
     async confirmDatabases(where, _plan, wanted) {
       if (wanted.some(({ existing }) => existing === 'kept')) await refuseKeptData(where);
-      if (wanted.some(({ hasOwnValue }) => hasOwnValue))
+      if (wanted.some(({ hasOwnVariable }) => hasOwnVariable))
         throw invalidInput(`${where.app} has a database URL of its own. Remove that variable, ${IN_EDITOR}.`);
     },
     confirmKeptRedis: refuseKeptData,

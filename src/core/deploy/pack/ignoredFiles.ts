@@ -1,10 +1,10 @@
 /** What would leak stays on this computer: an .env file that git does not track, and all that git ignores in a generated static site. */
 import path from 'node:path';
-import { isPublicName } from '../../model/apps/buildValues';
+import { isPublicName } from '../../model/apps/buildVariables';
 import { joinNames } from '../../model/format';
 import { parseEnvFile } from '../../parse/envFile';
 import type { DeployTools, PackedFolder } from '../../ports/programs';
-import { findUses, namesOf } from '../dockerfile/buildValues';
+import { findUses, namesOf } from '../dockerfile/buildVariables';
 import { placesIn } from '../dockerfile/inImage';
 import { flagValue, type Instruction } from '../dockerfile/parse';
 import { findStage, readStages, type Stage } from '../dockerfile/stages';

@@ -11,7 +11,7 @@ import { recognize } from '../project/frameworks/frameworks';
 import { findBucketClient, findStore, findUploads, SCHEDULERS, STICKY } from '../project/frameworks/libraries';
 import { findIgnoredRequests } from '../project/facts/ignoredRequests';
 import { refuseWithoutSiblings } from '../project/facts/memberContext';
-import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicValues';
+import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../source/publicVariables';
 import { findUnfetchedFiles } from '../source/unfetchedFiles';
 import { refuse } from '../../model/apps/appRules';
 import { invalidInput } from '../../model/errors';

@@ -1,5 +1,5 @@
 /** Divides the SQL files that a database lacks into the steps that one click may run, and the files that the user has to pick. */
-import { describeEntries, SQL_DOUBTS } from '../../model/deploys/sqlNotes';
+import { describeEntries, SQL_CAVEATS } from '../../model/deploys/sqlNotes';
 import {
   listSqlFiles,
   textsOf,
@@ -16,19 +16,19 @@ import { stepNumberOf } from './stepNames';
 type Reasons = ReadonlyMap<string, string>;
 
 /** Why each of `lacking` is no step. A step has a number, or another step includes it. `held` are left out anyway. */
-export function findDoubts(tables: Tables, lacking: readonly string[], held: Reasons = new Map()): Reasons {
-  const doubts = new Map(tables.notes?.map(({ file, doubt }) => [file, doubt]));
+export function findCaveats(tables: Tables, lacking: readonly string[], held: Reasons = new Map()): Reasons {
+  const caveats = new Map(tables.notes?.map(({ file, doubt }) => [file, doubt]));
   const includers = new Map(tables.sql.map(({ file, includes }) => [includes, file]));
   const first = listSqlFiles(tables)[0]?.file;
   const included = new Set<string | undefined>();
 
   function judge(file: string, text: string): string | undefined {
-    const doubt = doubts.get(file);
+    const doubt = caveats.get(file);
     if (doubt === 'unlisted' && includers.has(file))
       return `it may be sample data, although ${includers.get(file)} includes it`;
-    if (doubt !== undefined) return SQL_DOUBTS[doubt];
+    if (doubt !== undefined) return SQL_CAVEATS[doubt];
     // The first file is meant for an empty database. If it is new, it has replaced those that have made the tables.
-    if (file === first && listStatements(text).some(losesData)) return SQL_DOUBTS.mayUndo;
+    if (file === first && listStatements(text).some(losesData)) return SQL_CAVEATS.mayUndo;
     return stepNumberOf(file) === undefined && !included.has(file)
       ? 'its name does not begin with a number'
       : undefined;
@@ -44,7 +44,7 @@ export function findDoubts(tables: Tables, lacking: readonly string[], held: Rea
 
 /** Why a step among `lacking` waits for the user. The later ones wait too, so that steps keep their order. `undecided` files don't run. */
 function findHeld(tables: Tables, lacking: readonly string[], undecided: readonly string[] = []): Reasons {
-  const leftOut = new Set([...findDoubts(tables, lacking).keys(), ...undecided]);
+  const leftOut = new Set([...findCaveats(tables, lacking).keys(), ...undecided]);
   const texts = textsOf(tables, [...lacking, ...undecided]);
   const waiting = findWaiting(texts, (file) => leftOut.has(file));
   const held = new Map<string, string>();
@@ -61,9 +61,9 @@ function findHeld(tables: Tables, lacking: readonly string[], undecided: readonl
 function listSteps(tables: Tables, { added, unknown, earlier }: OpenSqlFiles): Pick<SqlOffer, 'steps' | 'held'> {
   const old = new Set(earlier);
   const lacking = added.filter((file) => !old.has(file));
-  const doubts = findDoubts(tables, lacking);
+  const caveats = findCaveats(tables, lacking);
   const [held] = [...findHeld(tables, lacking, [...earlier, ...unknown])].map(([file, reason]) => ({ file, reason }));
-  return { steps: lacking.filter((file) => !doubts.has(file)), held };
+  return { steps: lacking.filter((file) => !caveats.has(file)), held };
 }
 
 /** An empty database gets all of `init` unasked, and nothing without it. */
@@ -77,14 +77,14 @@ export function offerSql(tables: Tables, found: OpenSqlFiles): SqlOffer {
   const open = found.isEmpty === true ? withoutInit(tables, found) : found;
   const { added, unknown, isEmpty } = open;
   const lacking = new Set(added);
-  const leftOut = findDoubts(tables, added, findHeld(tables, added));
+  const leftOut = findCaveats(tables, added, findHeld(tables, added));
   return {
     files: added,
     added: added.filter((file) => !leftOut.has(file)),
     ...listSteps(tables, open),
     unknown,
     isEmpty,
-    doubtful: [...leftOut].map(([file, reason]) => ({ file, reason })),
+    uncertain: [...leftOut].map(([file, reason]) => ({ file, reason })),
     withoutText: notes.flatMap(({ file, doubt }) => (doubt === 'tooLarge' || doubt === 'missing' ? file : [])),
     ...listEffects(textsOf(tables, [...unknown, ...added])),
     advice: describeEntries(notes.filter(({ file }) => lacking.has(file))),

@@ -60,7 +60,7 @@ export const secureHostsOf = (apps: readonly { readonly certificates?: readonly 
 const ORIGIN = /\b(http|ws)s?:\/\/([\w.-]+)(?![\w.:@-])/g;
 
 /** The variables that lead to one of these names without TLS, as they should be. A list that has both forms is meant that way. */
-export function findPlainValues(
+export function findHttpVariables(
   values: Readonly<Record<string, string>>,
   secureHosts: readonly string[],
 ): Record<string, string> {

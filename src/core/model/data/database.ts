@@ -1,7 +1,7 @@
 /** The databases of apps. They share one PostgreSQL server, of which every node has a copy. */
 import type { BackupStatus } from './backups';
 import { formatAge, formatSize, joinNames } from '../format';
-import { appOfDatabase, furtherNameOf, variableOf } from './databaseNames';
+import { appOfDatabase, additionalNameOf, variableOf } from './databaseNames';
 
 // The words for standbys that are up and only behind. They need time, and nothing from the user.
 
@@ -66,19 +66,19 @@ export interface AppBeforeDatabase {
   readonly app: string;
   readonly existing: AppDatabase['state'] | undefined;
   /** The user has set the database's variable, and the app does not have the database yet. */
-  readonly hasOwnValue: boolean;
+  readonly hasOwnVariable: boolean;
 }
 
 /** The extension checks this before the setup of the nodes, and the agent again while the app is locked. */
 export function addDatabaseProblem(
-  { app: id, existing, hasOwnValue }: AppBeforeDatabase,
+  { app: id, existing, hasOwnVariable }: AppBeforeDatabase,
   { inherit, replace }: AddDatabaseChoices,
 ): string | undefined {
   const app = appOfDatabase(id);
-  const name = furtherNameOf(id);
+  const name = additionalNameOf(id);
   if (existing === 'kept' && !inherit)
     return `The cluster has kept the database ${name === '' ? '' : `${id} `}of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Database first.`;
-  if (hasOwnValue && !replace)
+  if (hasOwnVariable && !replace)
     return `${app} already has a value for ${variableOf(name)}. Pass "replace": true to replace it, or remove it first.`;
   return undefined;
 }

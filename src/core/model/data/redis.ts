@@ -65,17 +65,17 @@ export interface AddRedisChoices extends Partial<RedisSettings> {
 export interface AppBeforeRedis {
   readonly app: string;
   readonly existing: RedisState['state'] | undefined;
-  readonly hasOwnValue: boolean;
+  readonly hasOwnVariable: boolean;
 }
 
 /** The extension checks this before the nodes install anything, and the agent again while the app is locked. */
 export function addRedisProblem(
-  { app, existing, hasOwnValue }: AppBeforeRedis,
+  { app, existing, hasOwnVariable }: AppBeforeRedis,
   { inherit, replace }: Pick<AddRedisChoices, 'inherit' | 'replace'>,
 ): string | undefined {
   if (existing === 'kept' && !inherit)
     return `The cluster has kept the Redis of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Redis first.`;
-  if (hasOwnValue && !replace)
+  if (hasOwnVariable && !replace)
     return `${app} already has a value for ${REDIS_VARIABLE}. Pass "replace": true to replace it, or remove it first.`;
   return undefined;
 }

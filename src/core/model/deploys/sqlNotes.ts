@@ -1,10 +1,10 @@
 /** What the editor and the agent say about a SQL file that does not simply run. */
 import { APP_FILE } from '../apps/appFile';
 import { joinNames } from '../format';
-import type { SqlDoubt, SqlNote } from './tables';
+import type { SqlCaveat, SqlNote } from './tables';
 
 /** Each follows "because". */
-export const SQL_DOUBTS: Readonly<Record<SqlDoubt, string>> = {
+export const SQL_CAVEATS: Readonly<Record<SqlCaveat, string>> = {
   mayUndo: 'it may undo what another file does',
   mayBeScript: 'it writes a password, so it may be sample data or a script for development',
   otherDialect: 'it looks as if it were written for another database than PostgreSQL',

@@ -13,12 +13,12 @@ export interface SqlText {
 }
 
 /** Why a file runs only if the user picks it. One that is too large or missing can't run at all. */
-export const SQL_DOUBT_NAMES = ['mayUndo', 'mayBeScript', 'otherDialect', 'tooLarge', 'unlisted', 'missing'] as const;
-export type SqlDoubt = (typeof SQL_DOUBT_NAMES)[number];
+export const SQL_CAVEAT_NAMES = ['mayUndo', 'mayBeScript', 'otherDialect', 'tooLarge', 'unlisted', 'missing'] as const;
+export type SqlCaveat = (typeof SQL_CAVEAT_NAMES)[number];
 
 export interface SqlNote {
   readonly file: string;
-  readonly doubt?: SqlDoubt | undefined;
+  readonly doubt?: SqlCaveat | undefined;
   /** What `sql` in deis.jsonc needs in order to cover the file. */
   readonly entry?: string | undefined;
 }
@@ -75,7 +75,7 @@ export interface SqlOffer extends Pick<OpenSqlFiles, 'unknown' | 'isEmpty'> {
   /** The first of those that only a user can run. */
   readonly held: { readonly file: string; readonly reason: string } | undefined;
   /** Each reason follows "because". */
-  readonly doubtful: { readonly file: string; readonly reason: string }[];
+  readonly uncertain: { readonly file: string; readonly reason: string }[];
   /** These can't be picked. */
   readonly withoutText: string[];
   /** The statements that drop, rename or overwrite something, and those that keep the app from writing. */

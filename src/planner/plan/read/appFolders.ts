@@ -54,7 +54,12 @@ function hasApp(folder: string, names: readonly string[], atTop: readonly string
 }
 
 /** Plain front ends and servers in other languages have none of the files by which `readSubfolders` goes. */
-async function readFurtherFolders(folders: FolderReader, top: string, { paths }: Outline, known: readonly Subfolder[]) {
+async function readAdditionalFolders(
+  folders: FolderReader,
+  top: string,
+  { paths }: Outline,
+  known: readonly Subfolder[],
+) {
   const found: Subfolder[] = [];
   const possible = paths.filter((name) => isPlain(name) && !/\.[a-z]|node_modules|vendor/.test(name));
   for (const name of possible.slice(0, 3 * MAX_FOLDERS)) {
@@ -104,7 +109,7 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
   const top = own.folder;
   const outline = own.dockerfile === undefined ? own.project : await readOutline(await openProject(folders, top));
   const listed = own.dockerfile === undefined ? own.subfolders : await readSubfolders(folders, top, outline);
-  const all = [...listed, ...(await readFurtherFolders(folders, top, outline, listed))];
+  const all = [...listed, ...(await readAdditionalFolders(folders, top, outline, listed))];
   const projects = all.filter((each) => !isSharedPackage(each, all));
   const wanted = projects
     .filter((each) => !isBesideTheSite(each.name) && (each.names.has('Dockerfile') || sideOf(each.name, each)))

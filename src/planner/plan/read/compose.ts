@@ -2,10 +2,10 @@
 import { invalidInput } from '../../../core/model/errors';
 import { COMPOSE_FILE } from '../../facts/commands';
 import { fieldsOf, findUnusedTopKeys, itemsOf, loadServices, textOf, type Fields, type Loader } from './composeFiles';
-import { ComposeValues } from './composeValues';
+import { ComposeVariables } from './composeVariables';
 import { parseService, type Service } from './service';
 import type { Skipped } from './skipped';
-import { EXAMPLE_FILE, readValues } from '../../../core/deploy/env/readValues';
+import { EXAMPLE_FILE, readEnvVariables } from '../../../core/deploy/env/readEnvVariables';
 import { exampleVariables, ownVariables, type Variable } from './variables';
 
 type Services = ReadonlyMap<string, Fields>;
@@ -18,7 +18,7 @@ interface Compose {
 interface Reader extends Loader {
   /** The names at the top of the folder. */
   readonly names: readonly string[];
-  readonly values: ComposeValues;
+  readonly values: ComposeVariables;
 }
 
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -36,10 +36,11 @@ async function openReader(readFile: Loader['read'], names: readonly string[]): P
     if (texts.size > MAX_FILES) throw invalidInput(`The Compose file names more than ${MAX_FILES} files.`);
     return texts.get(file);
   };
-  const own = readValues('.env', (await read('.env')) ?? '', new Map());
+  const own = readEnvVariables('.env', (await read('.env')) ?? '', new Map());
   const example = findExampleFile(names);
-  const examples = example === undefined ? new Map<string, string>() : readValues(example, (await read(example)) ?? '');
-  const values = new ComposeValues(names.includes('.env') ? own : undefined, examples);
+  const examples =
+    example === undefined ? new Map<string, string>() : readEnvVariables(example, (await read(example)) ?? '');
+  const values = new ComposeVariables(names.includes('.env') ? own : undefined, examples);
   return { names, values, read, fill: (value) => values.fill(value) };
 }
 
@@ -59,7 +60,7 @@ async function readEnvFile(reader: Reader, file: string): Promise<Variable[] | u
   if (text === undefined) return undefined;
   values.spend(10 * text.length);
   return exists && !/example|sample/.test(file)
-    ? ownVariables(file, readValues(file, text, values.own ?? new Map()))
+    ? ownVariables(file, readEnvVariables(file, text, values.own ?? new Map()))
     : exampleVariables(source, text);
 }
 

@@ -2,13 +2,13 @@
 import { ClusterError } from '../../../core/model/errors';
 import { parseProcfile } from '../../../core/parse/procfile';
 import type { FolderReader } from '../../../core/ports/programs';
-import { EXAMPLE_FILE, readValues } from '../../../core/deploy/env/readValues';
+import { EXAMPLE_FILE, readEnvVariables } from '../../../core/deploy/env/readEnvVariables';
 import { NO_CODE, type Code } from '../../../core/deploy/project/facts/code';
 import { readOtherHosts } from '../../../core/deploy/project/facts/otherHosts';
 import { readPageTexts } from '../../facts/pageTexts';
 import { openProject } from '../../../core/deploy/project/facts/project';
 import { findReads, type Read } from '../../../core/deploy/project/facts/reads';
-import { ENV_FILES } from '../../../core/deploy/source/publicValues';
+import { ENV_FILES } from '../../../core/deploy/source/publicVariables';
 import { readServerFiles } from './proxies';
 import { searchedWith } from '../../../core/deploy/project/facts/readOnce';
 import type { Skipped } from './skipped';
@@ -91,7 +91,7 @@ export async function readContents(
   );
   const own: Variable[] = [];
   for (const file of ENV_FILES.toReversed())
-    own.push(...ownVariables(file, (await read(file, readValues)) ?? new Map()));
+    own.push(...ownVariables(file, (await read(file, readEnvVariables)) ?? new Map()));
   const examples = (await read(findExample(code, place), exampleVariables)) ?? [];
   const procfile = (await read(findBeside(code, place, 'Procfile'), (_, text) => parseProcfile(text))) ?? new Map();
   // A .dockerignore that is written with the Dockerfile excludes them.

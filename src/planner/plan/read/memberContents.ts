@@ -1,5 +1,5 @@
 /** What a member of a workspace needs includes what its siblings need. */
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import type { FolderReader } from '../../../core/ports/programs';
 import { NO_CODE, type Code } from '../../../core/deploy/project/facts/code';
 import type { Folder } from '../../facts/folder';

@@ -143,17 +143,17 @@ function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'browserCalls' | 'brows
     hasSources
       ? /^(?:src|public|app|pages|components)\/|\.html$/.test(file)
       : !/^(?:scripts|tools|bin)\/|^[^/]*\.config\./.test(file);
-  const inPages = texts.filter(
+  const inFrontEnd = texts.filter(
     ([file, text]) => isOfFrontEnd(file) && !/["'](?:server-only|node:\w+|fs)["']|^#!/.test(text),
   );
   const isPrerendered = texts.some(
     ([file, text]) => file === 'package.json' && /"(?:next|nuxt|astro|gatsby|@sveltejs\/kit)":/.test(text),
   );
-  const withHost = inPages.filter(
+  const withHost = inFrontEnd.filter(
     ([, text]) => !isPrerendered || /["']use client["']|\b(?:useEffect|onMount(?:ed)?)\(/.test(text),
   );
   return {
-    browserCalls: new Map([...findAll(withHost, PATH_AT_LOCALHOST), ...findAll(inPages, PATH_WITHOUT_HOST)]),
+    browserCalls: new Map([...findAll(withHost, PATH_AT_LOCALHOST), ...findAll(inFrontEnd, PATH_WITHOUT_HOST)]),
     browserCallsBehindBase: findAll(withHost, ROUTE_NAME_BEHIND_BASE),
   };
 }

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { findUnusedKeys } from '../../../core/deploy/project/facts/unusedKeys';
 import { parseCommand } from './composeCommand';
 import { fieldsOf, itemsOf, pathFrom, textOf, type Fields } from './composeFiles';
-import type { ComposeValues } from './composeValues';
+import type { ComposeVariables } from './composeVariables';
 import { interpolate } from '../../../core/deploy/env/interpolate';
 import type { Variable } from './variables';
 
@@ -64,7 +64,7 @@ function toSeconds(duration: string): number {
 }
 
 /** `3000`, `127.0.0.1:80:3000/tcp`, or the long form. Of a range, the first port counts. */
-function parsePort(values: ComposeValues, entry: unknown, isPublished: boolean): Service['ports'] {
+function parsePort(values: ComposeVariables, entry: unknown, isPublished: boolean): Service['ports'] {
   const long = ['published', 'target', 'protocol'].map((key) => values.fill(fieldsOf(entry).get(key)));
   const [numbers = '', protocol] = (
     entry instanceof Map ? `${long[0]}:${long[1]}/${long[2]}` : values.fill(entry)
@@ -75,7 +75,7 @@ function parsePort(values: ComposeValues, entry: unknown, isPublished: boolean):
   return [{ target, published: isPublished && published === '' ? String(target) : published }];
 }
 
-function parseVolume(values: ComposeValues, entry: unknown): Volume {
+function parseVolume(values: ComposeVariables, entry: unknown): Volume {
   const field = (key: string): string => values.fill(fieldsOf(entry).get(key));
   const toVolume = (from: string, target: string): Volume => ({ from, target: path.posix.resolve('/', target) });
   if (entry instanceof Map) return toVolume(field('source'), field('target'));
@@ -83,7 +83,7 @@ function parseVolume(values: ComposeValues, entry: unknown): Volume {
   return second === undefined ? toVolume('', first) : toVolume(first, second);
 }
 
-function parsePorts(values: ComposeValues, fields: Fields): Service['ports'] {
+function parsePorts(values: ComposeVariables, fields: Fields): Service['ports'] {
   const published = itemsOf(fields.get('ports')).flatMap((entry) => parsePort(values, entry, true));
   const exposed = itemsOf(fields.get('expose')).flatMap((entry) => parsePort(values, entry, false));
   return [...published, ...exposed].sort(
@@ -92,12 +92,12 @@ function parsePorts(values: ComposeValues, fields: Fields): Service['ports'] {
 }
 
 /** Of two with one target, the last counts. */
-function parseVolumes(values: ComposeValues, fields: Fields): Volume[] {
+function parseVolumes(values: ComposeVariables, fields: Fields): Volume[] {
   const volumes = itemsOf(fields.get('volumes')).map((entry) => parseVolume(values, entry));
   return [...new Map(volumes.map((volume) => [volume.target, volume])).values()];
 }
 
-function parseBuild(values: ComposeValues, build: Fields, source: string): Service['build'] {
+function parseBuild(values: ComposeVariables, build: Fields, source: string): Service['build'] {
   if (build.size === 0) return undefined;
   const context = textOf(build.get('context')) || path.posix.dirname(textOf(build.get('file')));
   const named = values.fill(build.get('dockerfile')) || 'Dockerfile';
@@ -109,7 +109,7 @@ function parseBuild(values: ComposeValues, build: Fields, source: string): Servi
   };
 }
 
-function parseHosts(values: ComposeValues, name: string, fields: Fields): string[] {
+function parseHosts(values: ComposeVariables, name: string, fields: Fields): string[] {
   const networks = [...fieldsOf(fields.get('networks')).values()];
   const aliases = networks.flatMap((network) => itemsOf(fieldsOf(network).get('aliases')));
   const hosts = [name, ...itemsOf(fields.get('container_name')), ...itemsOf(fields.get('hostname')), ...aliases];
@@ -117,7 +117,7 @@ function parseHosts(values: ComposeValues, name: string, fields: Fields): string
 }
 
 /** `environment`, or the `args` of a build. */
-const parseVariables = (values: ComposeValues, given: unknown, source: string): Variable[] =>
+const parseVariables = (values: ComposeVariables, given: unknown, source: string): Variable[] =>
   [...fieldsOf(given)].map(([key, value]) => {
     const name = textOf(key);
     if (value !== null) return values.variable(name, textOf(value), source);
@@ -136,7 +136,7 @@ function parseDependencies(fields: Fields): Pick<Service, 'dependsOn' | 'waitsFo
   };
 }
 
-function hasActiveProfile(values: ComposeValues, fields: Fields): boolean {
+function hasActiveProfile(values: ComposeVariables, fields: Fields): boolean {
   const active = values.fill('${COMPOSE_PROFILES}').split(',');
   const profiles = itemsOf(fields.get('profiles'));
   return profiles.length === 0 || profiles.some((profile) => active.includes(values.fill(profile)));
@@ -151,7 +151,7 @@ function listProxyLabels(labels: Fields): Service['proxyLabels'] {
   });
 }
 
-function listSetFields(values: ComposeValues, fields: Fields): string[] {
+function listSetFields(values: ComposeVariables, fields: Fields): string[] {
   const isSet = ([key, value]: [unknown, unknown]): boolean =>
     key === 'network_mode' ? values.fill(value) === 'host' : value !== false && value !== null;
   return [...fields].filter(isSet).map(([key]) => textOf(key));
@@ -159,7 +159,7 @@ function listSetFields(values: ComposeValues, fields: Fields): string[] {
 
 /** `ofEnvFiles` are the variables of the files in its `env_file`. @throws ClusterError invalidInput */
 export function parseService(
-  values: ComposeValues,
+  values: ComposeVariables,
   name: string,
   fields: Fields,
   ofEnvFiles: readonly Variable[],

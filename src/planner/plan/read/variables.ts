@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { invalidInput } from '../../../core/model/errors';
 import type { Variables } from '../../../core/deploy/env/interpolate';
-import { MAX_VALUES, readValues } from '../../../core/deploy/env/readValues';
+import { MAX_VARIABLES, readEnvVariables } from '../../../core/deploy/env/readEnvVariables';
 import { entriesOf, findInvalidLine, parseDocument, valuesAt } from '../../../core/deploy/project/facts/documents';
 import type { Read } from '../../../core/deploy/project/facts/reads';
 import type { Secret } from '../../../core/deploy/project/frameworks/framework';
@@ -37,7 +37,7 @@ export function exampleVariables(source: string, text: string): Variable[] {
     else comment = line === '' ? '' : `${isUsed ? '' : comment} ${line}`.slice(-1000);
     isUsed = name !== undefined;
   }
-  return [...readValues(source, text)].map(([name, example]) => {
+  return [...readEnvVariables(source, text)].map(([name, example]) => {
     const said = comments.get(name) ?? '';
     const [, encoding, bytes] = /openssl rand -(hex|base64) ([1-9]\d{0,2})\b/.exec(said) ?? [];
     const isOptional = /optional|not required|at least one|\b(?:if|only|when|unless|leave)\b/i.test(said);
@@ -76,8 +76,8 @@ export function readAppJson(source: string, text: string) {
   function entriesAt<Entry>(key: string, schema: v.GenericSchema<unknown, Entry>): [string, Entry][] {
     const [given = {}] = valuesAt(document, key);
     if (typeof given !== 'object') invalid.push(key);
-    if (entriesOf(given).length > MAX_VALUES)
-      throw invalidInput(`${source} has more than ${MAX_VALUES} entries in "${key}".`);
+    if (entriesOf(given).length > MAX_VARIABLES)
+      throw invalidInput(`${source} has more than ${MAX_VARIABLES} entries in "${key}".`);
     return entriesOf(given).flatMap(([name, entry]): [string, Entry][] => {
       const parsed = v.safeParse(schema, entry);
       if (!parsed.success) invalid.push(`${key}.${name}`);

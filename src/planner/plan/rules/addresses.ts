@@ -1,24 +1,24 @@
 /** Where a variable has to point in the cluster: to the app itself, to another app, or to a store. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import { findHost, hostIn, isLocal } from '../../../core/deploy/env/hosts';
 import { pointTo, redisNumberOf } from './references';
-import { filled, type Surroundings, type Value } from './value';
-import { isAbout, isRemote, sampleOf, type Store } from './valueSigns';
+import { filled, type Surroundings, type ExaminedVariable } from './examinedVariable';
+import { isAbout, isRemote, sampleOf, type Store } from './variableSigns';
 
-export const itemsOf = ({ sample }: Value): string[] => sample.split(/[\s,"[\]]+/).filter(Boolean);
+export const itemsOf = ({ sample }: ExaminedVariable): string[] => sample.split(/[\s,"[\]]+/).filter(Boolean);
 
 /** It means the developer's computer. */
 export const isNear = (item: string): boolean =>
   isLocal(findHost('HOST', item)?.[1]) || /^(?:0\.0\.0\.0|::1)$/.test(item);
 
 /** The items that the user has listed for other computers. */
-export const keptItemsOf = (value: Value): string[] =>
+export const keptItemsOf = (value: ExaminedVariable): string[] =>
   value.written === undefined ? [] : itemsOf(value).filter((item) => !isNear(item));
 
 /** Keeps the form of the sample: a JSON list, or words with spaces or commas between them. */
 export function listLike(
-  { sample, written, isJson, isSpaced = /^[^,]+ [^,]+$/.test(sample) }: Value,
+  { sample, written, isJson, isSpaced = /^[^,]+ [^,]+$/.test(sample) }: ExaminedVariable,
   items: readonly string[],
 ): string {
   const asJson = sample.startsWith('["') || (isJson === true && written === undefined);
@@ -26,7 +26,7 @@ export function listLike(
 }
 
 /** Undefined: the list allows every host already. */
-function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundings): string | undefined {
+function listAllowedHosts(value: ExaminedVariable, { app, internalHosts, site }: Surroundings): string | undefined {
   const kept = keptItemsOf(value);
   if (kept.includes('*')) return undefined;
   // A request that a path sends to the API keeps the host of the front end.
@@ -39,13 +39,13 @@ function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundin
 }
 
 /** A default in the code may be the address of another service, and a path is no address. */
-function mayBeReplaced(value: Value): boolean {
+function mayBeReplaced(value: ExaminedVariable): boolean {
   if (value.written !== undefined) return itemsOf(value).some(isNear);
   return !/^\/|^\w+:\/\/(?!localhost|127)/.test(value.fallback ?? '') && !value.sample.startsWith('/');
 }
 
 /** The address of an app, for a variable that pointed to it on the user's computer, or that its framework needs. */
-export function findAddress(value: Value, around: Surroundings): string | undefined {
+export function findAddress(value: ExaminedVariable, around: Surroundings): string | undefined {
   const meaning = around.meanings.get(value.name);
   if (meaning === 'hosts') return listAllowedHosts(value, around);
   const wantsOwnAddress = (meaning === 'address' || meaning === 'host') && mayBeReplaced(value);
@@ -80,7 +80,10 @@ function followsHost(name: string, { variables, hosts }: Surroundings): boolean 
 }
 
 /** Undefined: the variable is public, names a server outside, or is about none of the stores that the app gets. */
-export function findReference(value: Value, around: Surroundings): { store: Store; text: string } | undefined {
+export function findReference(
+  value: ExaminedVariable,
+  around: Surroundings,
+): { store: Store; text: string } | undefined {
   const { name, written, sample } = value;
   if (isPublicName(name) || isRemote(name, written, around.hosts) || !followsHost(name, around)) return undefined;
   const destination = around.hosts.get(hostIn(name, sample) ?? '');

@@ -4,7 +4,7 @@ import type { Sheet } from '../sheet';
 import type { Service } from '../read/service';
 import type { Processes } from './processes';
 import type { Variable } from '../read/variables';
-import type { Store } from './valueSigns';
+import type { Store } from './variableSigns';
 
 /** A part with its key in the file. */
 export interface App extends Part {

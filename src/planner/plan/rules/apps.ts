@@ -13,8 +13,8 @@ import { isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
 import { isNamedAsWorker } from './serviceNames';
 import { findTeam, sharedVariablesOf } from './services';
-import { merge } from './value';
-import { hostOf, sampleOf } from './valueSigns';
+import { merge } from './examinedVariable';
+import { hostOf, sampleOf } from './variableSigns';
 import { findSecureCookie } from './cookies';
 import { Sheet } from '../sheet';
 import { STORES } from '../../../core/deploy/file/references';
@@ -159,9 +159,9 @@ function writeInternalName(app: App, parts: readonly Part[]): void {
 }
 
 export function writeApp(app: App, { parts, explainsBuild = false }: Layout, isDropped: boolean): void {
-  const { sheet, build, isMain, isDoubtful, hasOwnAddress } = app;
+  const { sheet, build, isMain, isUncertain, hasOwnAddress } = app;
   // Another image, or what may be a store, is only offered.
-  sheet.isOffered = isDropped || (!isMain && (build === undefined || isDoubtful === true || isForeignWithVolume(app)));
+  sheet.isOffered = isDropped || (!isMain && (build === undefined || isUncertain === true || isForeignWithVolume(app)));
   sheet.write(buildKeys(app));
   if (build?.problem !== undefined && !(explainsBuild && build.place === '')) sheet.refuse('', describeUnbuilt(build));
   const isPublished = app.isApi !== true && app.services.some(({ ports }) => ports.some(({ published }) => published));

@@ -94,7 +94,7 @@ function applyChoice(layout: Layout, choice: Choice): Arrangement {
   const isReplaced = (part: Part, index: number): boolean =>
     (index === 0 && part.services.every(({ build }) => build === undefined)) ||
     [main, api].some(
-      (each) => each?.part === part || (part.isDoubtful === true && each?.part.build?.place === part.build?.place),
+      (each) => each?.part === part || (part.isUncertain === true && each?.part.build?.place === part.build?.place),
     );
   const mounted = main.part.services.length === 0 ? layout.parts.filter(isMountedCode) : [];
   const rest = layout.parts.filter((part, index) => !isReplaced(part, index) && !mounted.includes(part));
@@ -107,7 +107,7 @@ function applyChoice(layout: Layout, choice: Choice): Arrangement {
   if (api === undefined) return { ...common, parts: [main.part, ...rest] };
   const built = withoutDevServer(main);
   const link = findLink({ ...main, part: built }, api, layout);
-  const hasOwnAddress = link.way === 'address' && link.doubt === undefined;
+  const hasOwnAddress = link.way === 'address' && link.caveat === undefined;
   const frontEnd = { ...built, isStatic: link.isStatic };
   return { ...common, link, parts: [frontEnd, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }

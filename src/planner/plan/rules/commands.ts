@@ -5,12 +5,12 @@ import { isPlain } from '../../../core/deploy/project/facts/project';
 import type { Command } from '../../../core/deploy/project/frameworks/framework';
 import type { Stage } from '../../../core/deploy/dockerfile/stages';
 import type { Needs } from './needs';
-import type { Doubt } from './doubts';
+import type { Caveat } from './caveats';
 
 export interface Offer {
   readonly command: string;
   readonly source: string;
-  readonly doubt?: Doubt | undefined;
+  readonly caveat?: Caveat | undefined;
   /** Only its name says that it migrates. */
   readonly isScript?: boolean;
 }
@@ -43,7 +43,7 @@ function isInstalled({ code, image }: Needs, name: string, root: string, folder:
 }
 
 /** A command such as `npm install prisma@6` may bring the tool, but only the user decides that it runs. */
-function doubtPackage({ code, image }: Needs, name: string, root: string): Doubt {
+function caveatOfPackage({ code, image }: Needs, name: string, root: string): Caveat {
   const isNamed = (install: string): boolean => install.split(/\s+/).some((word) => `${word}@`.startsWith(`${name}@`));
   const runs = (fits: (install: string) => boolean): boolean =>
     image.placesOf('node_modules', (command) => command.match(INSTALLS)?.some(fits) === true || undefined).length > 0;
@@ -55,10 +55,10 @@ function doubtPackage({ code, image }: Needs, name: string, root: string): Doubt
   return { kind: isSkipped ? 'amongDevDependencies' : 'installedByName', tool: name };
 }
 
-function doubtTool(needs: Needs, { root = '', tool }: Command, folder: string): Doubt | undefined {
+function caveatOfTool(needs: Needs, { root = '', tool }: Command, folder: string): Caveat | undefined {
   if (tool === undefined) return undefined;
   if ('python' in tool) return isOnPath(needs) ? undefined : { kind: 'notOnPath', tool: tool.python };
-  return isInstalled(needs, tool.npm, root, folder) ? undefined : doubtPackage(needs, tool.npm, root);
+  return isInstalled(needs, tool.npm, root, folder) ? undefined : caveatOfPackage(needs, tool.npm, root);
 }
 
 /** The folders in which the image has this file of the command's root. */
@@ -67,7 +67,7 @@ const foldersWith = ({ image }: Needs, { root = '' }: Command, file: string): st
     .placesOf(root + file)
     .flatMap((place) => (place.endsWith(`/${file}`) ? path.posix.resolve('/', place.slice(0, -file.length)) : []));
 
-function doubtFiles(needs: Needs, given: Command, folder: string): Doubt | undefined {
+function caveatOfFiles(needs: Needs, given: Command, folder: string): Caveat | undefined {
   const file = given.files.find((each) => !foldersWith(needs, given, each).includes(folder));
   return file === undefined || given.isBuilt === true ? undefined : { kind: 'notCopied', file };
 }
@@ -81,22 +81,22 @@ function runIn(folder: string, command: string, { image }: Needs): string {
 
 /** Finds the folder of the image in which a command runs, and what it would lack there. */
 export function fitToImage(needs: Needs, given: Command): Offer {
-  const text = given.doubt;
+  const text = given.caveat;
   const { workDir } = needs.image;
   const folders = foldersWith(needs, given, given.files[0]);
   const folder = folders.includes(workDir) ? workDir : (folders[0] ?? workDir);
-  const ofFramework: Doubt | undefined = typeof text === 'string' ? { kind: 'ofFramework', text } : undefined;
+  const ofFramework: Caveat | undefined = typeof text === 'string' ? { kind: 'ofFramework', text } : undefined;
   return {
     command: runIn(folder, given.command, needs),
     source: (given.root ?? '') + given.files[0],
-    doubt: ofFramework ?? doubtFiles(needs, given, folder) ?? doubtTool(needs, given, folder),
+    caveat: ofFramework ?? caveatOfFiles(needs, given, folder) ?? caveatOfTool(needs, given, folder),
   };
 }
 
 /** The command of the first framework that has one. */
 export function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer | undefined {
   const [found] = needs.ask(subject);
-  return found && fitToImage(needs, { ...found.value, doubt: found.doubt ?? found.value.doubt ?? false });
+  return found && fitToImage(needs, { ...found.value, caveat: found.caveat ?? found.value.caveat ?? false });
 }
 
 export const findWorker = (needs: Needs): Offer | undefined => offerOfFramework(needs, 'worker');

@@ -1,6 +1,6 @@
 /** Makes an app of a folder that no Compose file names. */
 import path from 'node:path';
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import { withoutOtherServers, type AppFolder } from '../read/appFolders';
 import type { Contents } from '../read/contents';
 import type { Variable } from '../read/variables';

@@ -5,12 +5,12 @@ import { GUARD, isServerConfiguration, readWebServer, rulesOfProxy, type ProxyRu
 import type { Candidate } from './candidates';
 import { hostsOf, isPublished, uses, type Layout, type Part } from './parts';
 import { isDevServer } from '../../recipe/commands';
-import type { PathDoubt } from './doubts';
+import type { PathCaveat } from './caveats';
 
 interface Front {
   /** Undefined: nothing does. */
-  readonly doubt:
-    Extract<PathDoubt, 'passedOn' | 'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded'> | undefined;
+  readonly caveat:
+    Extract<PathCaveat, 'passedOn' | 'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded'> | undefined;
   /** What it passes on to the API. Their sources start at the open folder. */
   readonly rules: readonly ProxyRule[];
 }
@@ -69,7 +69,7 @@ export function findFront(frontEnd: Candidate, api: Candidate, layout: Layout, p
   // A variable in the configuration gets its value from the plan.
   const arrives = ({ host, keepsHost }: ProxyRule): boolean =>
     keepsHost !== true && (host === undefined || host.includes('$') || hosts.includes(host));
-  if (kept.length > 0) return { doubt: kept.every(arrives) ? 'passedOn' : 'failingProxy', rules: kept };
+  if (kept.length > 0) return { caveat: kept.every(arrives) ? 'passedOn' : 'failingProxy', rules: kept };
 
   const services = [...layout.others, ...layout.parts.flatMap((part) => part.services)];
   const ofServices = services.flatMap(rulesOfProxy);
@@ -83,9 +83,9 @@ export function findFront(frontEnd: Candidate, api: Candidate, layout: Layout, p
     layout.folders.proxy === 'found' ||
     others.some((rule) => rule.host !== undefined || leadsToApi(rule))
   )
-    return { doubt: 'leftOutProxy', rules: others.filter(leadsToApi) };
-  if (layout.folders.proxy === 'unsearched') return { doubt: 'unsearched', rules: [] };
+    return { caveat: 'leftOutProxy', rules: others.filter(leadsToApi) };
+  if (layout.folders.proxy === 'unsearched') return { caveat: 'unsearched', rules: [] };
 
   const texts = [...(frontEnd.part.needs.serverFiles?.values() ?? [])];
-  return { doubt: texts.some((text) => text === '' || GUARD.test(text)) ? 'guarded' : undefined, rules: [] };
+  return { caveat: texts.some((text) => text === '' || GUARD.test(text)) ? 'guarded' : undefined, rules: [] };
 }

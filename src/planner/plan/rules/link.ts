@@ -1,17 +1,17 @@
 /** How browsers reach the API of a site, as far as the code of both shows it. */
 import path from 'node:path';
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import type { ProxyRule } from '../read/proxies';
 import { hasRouteFor, NO_ROUTES, type Routes } from '../read/routes';
 import { isOnlyInConfiguration } from './apiCalls';
 import type { Candidate } from './candidates';
 import { findFront, runsOwnServer } from './front';
 import type { Layout } from './parts';
-import { isBaseOfCalls, namesApi } from './siteValues';
+import { isBaseOfCalls, namesApi } from './siteVariables';
 import { isStatic as servesOnlyFiles } from './staticPages';
-import { merge } from './value';
-import { sampleOf } from './valueSigns';
-import type { PathDoubt } from './doubts';
+import { merge } from './examinedVariable';
+import { sampleOf } from './variableSigns';
+import type { PathCaveat } from './caveats';
 
 export interface Link {
   /** `paths`: on the address of the front end. `address`: on one of its own. */
@@ -23,7 +23,7 @@ export interface Link {
   /** Whether the API has a route for a path that the front end calls. */
   readonly answers: (path: string) => boolean;
   /** Why that way is only offered. */
-  readonly doubt: PathDoubt | undefined;
+  readonly caveat: PathCaveat | undefined;
   readonly source: string;
   readonly isStatic: boolean;
   /** The front end's own server answers `/api`. */
@@ -85,7 +85,7 @@ const variablesOf = ({ part: { services, needs, build } }: Candidate) =>
   ]);
 
 /** The file of a public variable that the plan points to the API: by its name, or by the port that the API has on the user's computer. */
-function findAddressValue(frontEnd: Candidate, api: Candidate, isStatic: boolean): string | undefined {
+function findAddressFile(frontEnd: Candidate, api: Candidate, isStatic: boolean): string | undefined {
   const ports = [
     ...api.part.services.flatMap((service) => service.ports.map(({ published }) => published)),
     ...variablesOf(api).flatMap((each) => (each.name === 'PORT' ? sampleOf(each) : [])),
@@ -128,18 +128,18 @@ export function findLink(frontEnd: Candidate, api: Candidate, layout: Layout): L
     own.proxies.find((rule) => rule.prefix === prefix)?.source ??
     (isStatic ? callOfBrowsers(prefix) : own.callsWithoutHost.get(prefix));
   const call = found.map(callOf).find((file) => file !== undefined);
-  const addressValue = findAddressValue(frontEnd, api, isStatic);
-  const evidence = call === undefined ? addressValue : path.posix.join(frontEnd.folder?.name ?? '', call);
+  const addressFile = findAddressFile(frontEnd, api, isStatic);
+  const evidence = call === undefined ? addressFile : path.posix.join(frontEnd.folder?.name ?? '', call);
   const isTaken = ownsApi && prefixes.some((prefix) => `${prefix}/`.startsWith('/api/'));
   const hasPrefix = (declared.length > 0 || found.some((prefix) => API_PREFIXES.includes(prefix))) && !isTaken;
-  const way = addressValue !== undefined && !hasPrefix ? 'address' : 'paths';
+  const way = addressFile !== undefined && !hasPrefix ? 'address' : 'paths';
 
   const isRendered = !isStatic || runsOwnServer(frontEnd);
-  const doubts: readonly (PathDoubt | false | undefined)[] = [
-    front.doubt === 'passedOn' && front.doubt,
+  const caveats: readonly (PathCaveat | false | undefined)[] = [
+    front.caveat === 'passedOn' && front.caveat,
     isTaken && way === 'paths' && 'ownApi',
     found.length + declared.length === 0 && way === 'paths' && calls.proxies.length > 0 && 'noPrefix',
-    front.doubt,
+    front.caveat,
     own.isIncomplete && (isRendered || evidence === undefined) && 'unread',
     evidence === undefined && isStatic && found.some((prefix) => own.mentionedPaths.has(prefix)) && 'unclearCalls',
     evidence === undefined && 'noCalls',
@@ -152,12 +152,12 @@ export function findLink(frontEnd: Candidate, api: Candidate, layout: Layout): L
       .filter((prefix) => !NEVER_SENT.test(prefix) && !prefix.startsWith('/health'))
       .slice(0, MAX_PREFIXES),
     answers: (called) => hasRouteFor(answers, called),
-    doubt: doubts.find((each) => typeof each === 'string'),
+    caveat: caveats.find((each) => typeof each === 'string'),
     source: front.rules[0]?.source ?? evidence ?? '',
     isStatic,
     ownsApi,
     pageRoutes: own.pageRoutes,
     stripped: calls.proxies.flatMap(({ prefix, isStripped }) => (isStripped && !common.includes(prefix) ? prefix : [])),
-    passedOn: front.doubt === 'passedOn' || front.doubt === 'failingProxy' ? front.rules : [],
+    passedOn: front.caveat === 'passedOn' || front.caveat === 'failingProxy' ? front.rules : [],
   };
 }

@@ -6,7 +6,7 @@ import { findGoMigrations } from '../../recipe/goMigrations';
 import type { App } from './app';
 import { fitToImage, offerOfFramework, type Offer } from './commands';
 import type { Needs } from './needs';
-import { doubtPasswords } from './tableDoubts';
+import { caveatOfPasswords } from './tableCaveats';
 
 export const MIGRATES =
   /\bmigrate\b|migration:(?:run|up)|db:(?:prepare|push)|\bdb (?:push|upgrade)|kit push|upgrade head/;
@@ -21,10 +21,10 @@ function offerOfGoTool({ build, needs }: App, { sql }: TableFiles): Offer | unde
   const { tool, folder } = found;
   if (!needs.image.text.slice(needs.image.text.lastIndexOf('\nFROM ') + 1).includes(tool.program)) return undefined;
   const offer = fitToImage(needs, { command: tool.commandFor(folder), files: [folder] });
-  const doubt = doubtPasswords(
+  const caveat = caveatOfPasswords(
     sql.filter(({ name, kind }) => kind !== 'unfit' && name.startsWith(`${place}${folder}/`)),
   );
-  return offer.doubt === undefined ? { ...offer, doubt } : undefined;
+  return offer.caveat === undefined ? { ...offer, caveat } : undefined;
 }
 
 function offerOfScript({ code }: Needs): Offer | undefined {
@@ -34,7 +34,7 @@ function offerOfScript({ code }: Needs): Offer | undefined {
     command: `npm run ${script}`,
     source: 'package.json',
     isScript: true,
-    doubt: { kind: 'mayBeForDevelopment' },
+    caveat: { kind: 'mayBeForDevelopment' },
   };
 }
 
@@ -55,6 +55,6 @@ export function findMigration(app: App, files: TableFiles): Offer | undefined {
   const atStart = expandStart(app);
   if (offer === undefined || !MIGRATES.test(atStart)) return offer;
   // A script may migrate only under a condition, and a second migration does no harm.
-  const isHarmless = /\bif\b/.test(atStart) && offer.doubt === undefined;
-  return isHarmless ? offer : { ...offer, doubt: { kind: 'migratesAtStart' } };
+  const isHarmless = /\bif\b/.test(atStart) && offer.caveat === undefined;
+  return isHarmless ? offer : { ...offer, caveat: { kind: 'migratesAtStart' } };
 }

@@ -14,7 +14,7 @@ const namesDatabase = (name: string, text = ''): boolean =>
 /** An address that only `.env` has is asked for, so that the deploy offers to send it. */
 function useDatabaseOutside(app: App): boolean {
   const { sheet } = app;
-  const isSet = sheet.ownValues().some((name) => namesDatabase(name));
+  const isSet = sheet.overriddenNames().some((name) => namesDatabase(name));
   if (isSet || findOwnServer(app, namesDatabase) !== undefined) return true;
   const inEnv = findServerInEnv(app, namesDatabase);
   if (inEnv !== undefined)

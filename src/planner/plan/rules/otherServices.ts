@@ -4,10 +4,10 @@ import { isServerConfiguration, mayRefuseRequests, rulesOfProxy } from '../read/
 import { type Role, shortName } from '../read/roles';
 import { type App } from './app';
 import { hostsOf, isPublished, uses } from './parts';
-import { hostOf } from './valueSigns';
+import { hostOf } from './variableSigns';
 import type { Link } from './link';
 import type { Remarks } from '../sheet';
-import { isOpenDoubt } from './paths';
+import { hasOpenCaveat } from './paths';
 import { STORES } from './stores';
 import type { Arrangement } from './arrange';
 import { noteUnusedKeys } from '../../../core/deploy/project/facts/unusedKeys';
@@ -39,7 +39,7 @@ function judgeProxy(proxy: ActiveService, apps: readonly App[], link: Link | und
   const { name: service, source, image, volumes } = proxy;
   const servers = apps.filter(({ web }) => web !== undefined).length;
   const isDividing = servers > 1 && !image.includes('traefik');
-  const isSite = link !== undefined && isOpenDoubt(link) && servers <= 2;
+  const isSite = link !== undefined && hasOpenCaveat(link) && servers <= 2;
   const servesFiles = volumes.some(({ target }) => /static|media|public/.test(target));
   remarks.leaveOut(
     source,

@@ -8,7 +8,7 @@ import type { Service } from '../read/service';
 import { chooseBuild, withTarget, type Build } from './builds';
 import { findNeeds, type Needs } from './needs';
 import { getsRequests, mayBeServer } from './serviceNames';
-import { hostOf } from './valueSigns';
+import { hostOf } from './variableSigns';
 import type { Note } from '../../../core/deploy/project/frameworks/framework';
 import { describeSkipped } from '../read/skipped';
 
@@ -18,7 +18,7 @@ interface Group {
   /** Absent: the image of its services is deployed. */
   readonly build: Build | undefined;
   /** The folder's own Dockerfile probably includes it. */
-  readonly isDoubtful?: boolean;
+  readonly isUncertain?: boolean;
 }
 
 /** One app. */
@@ -158,7 +158,7 @@ function withMainFirst(
 
   const itself = ranked.find((group) => runsOwnCode(group, own, others));
   if (itself === undefined)
-    return [{ build: own, services: [] }, ...groups.map((group) => ({ ...group, isDoubtful: hasBuild(group) }))];
+    return [{ build: own, services: [] }, ...groups.map((group) => ({ ...group, isUncertain: hasBuild(group) }))];
   const isPublished = own.dockerfile === undefined && itself.services.some(({ image }) => !isRuntime(image));
   return isPublished ? first(itself) : first(itself, own);
 }

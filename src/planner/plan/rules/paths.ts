@@ -8,8 +8,8 @@ import type { Arrangement } from './arrange';
 import { folderOfPart } from './candidates';
 import type { Link } from './link';
 import type { Site } from './site';
-import type { OpenPathDoubt, PathDoubt } from './doubts';
-import { PATH_DOUBTS } from './doubts';
+import type { OpenPathCaveat, PathCaveat } from './caveats';
+import { PATH_CAVEATS } from './caveats';
 import { YES, type Remarks } from '../sheet';
 import { capitalize, joinNames } from '../../../core/model/format';
 import { APP_FILE } from '../../../core/model/apps/appFile';
@@ -19,12 +19,12 @@ const OF_ORIGIN = /CORS|ORIGIN|FRONT|(?:CLIENT|APP|WEB|SITE|UI|FE)\w{0,20}(?:UR[
 const FIXED_ORIGINS = /origins?["']? ?[:=,](?:\[\]string\{|[\s[]){0,40}["']https?:/i;
 const ANY_ORIGIN = /origin[^\]})]{0,300}["']\*["']|\bcors\(\)|origin: true|allow_?all|origin_?(?:regex|func)|:\/\/\*/i;
 
-function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
-  if (doubt !== undefined || way === 'paths') return doubt;
+function caveatOf({ way, caveat, ownsApi }: Link): PathCaveat | undefined {
+  if (caveat !== undefined || way === 'paths') return caveat;
   return ownsApi ? 'ownApi' : 'noPrefix';
 }
 
-const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
+const OPEN_CAVEATS: readonly OpenPathCaveat[] = [
   'failingProxy',
   'leftOutProxy',
   'unsearched',
@@ -36,24 +36,24 @@ const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
 
 /** The front end may need the API, but the plan does not open it. */
 const isHeldBack = (link: Link | undefined): boolean =>
-  link !== undefined && (link.doubt === 'passedOn' || isOpenDoubt(link));
+  link !== undefined && (link.caveat === 'passedOn' || hasOpenCaveat(link));
 
 /**
  * The site as its variables see it. If the API is held back, they are those that work once it is opened. But a new server of the front end gets
  * the API's internal address, because it may be the only caller.
  */
-function forValues(site: Site, link: Link): Site {
+function forVariables(site: Site, link: Link): Site {
   if (site.isApiPublic || site.prefixes.length > 0 || !isHeldBack(link)) return site;
   const isForServer = !site.isStatic;
-  if (link.doubt === 'passedOn') return { ...site, isForServer, prefixes: link.passedOn.map(({ prefix }) => prefix) };
+  if (link.caveat === 'passedOn') return { ...site, isForServer, prefixes: link.passedOn.map(({ prefix }) => prefix) };
   if (isForServer) return { ...site, isForServer };
   return link.way === 'paths' ? { ...site, prefixes: link.prefixes } : { ...site, isApiPublic: true };
 }
 
-export const isOpenDoubt = ({ doubt }: Link): boolean => OPEN_DOUBTS.some((each) => each === doubt);
+export const hasOpenCaveat = ({ caveat }: Link): boolean => OPEN_CAVEATS.some((each) => each === caveat);
 
 /** Whether the owner lets browsers call an API that the plan holds back. */
-function mayOpen({ sheet }: App, { way, prefixes }: Link, doubt: PathDoubt): boolean {
+function mayOpen({ sheet }: App, { way, prefixes }: Link, caveat: PathCaveat): boolean {
   const paths = joinNames(prefixes, Infinity);
   const how = way === 'paths' ? `Browsers reach it at ${paths}` : 'It gets an address of its own';
   const remedy = way === 'paths' ? `send ${paths} to it under "paths"` : 'give it "public": true';
@@ -62,14 +62,14 @@ function mayOpen({ sheet }: App, { way, prefixes }: Link, doubt: PathDoubt): boo
     answers: [
       {
         label: 'Keep It Private',
-        detail: `${capitalize(PATH_DOUBTS[doubt])}. Only your other apps can call a private API`,
+        detail: `${capitalize(PATH_CAVEATS[caveat])}. Only your other apps can call a private API`,
       },
       {
         label: 'Make It Public',
         detail: `${how}. The API has to check logins itself, because no password or rule of the front end or of a proxy protects it there`,
       },
     ],
-    warning: `The API stays private, because ${PATH_DOUBTS[doubt]}. If browsers have to call it and it checks logins itself, ${remedy} in ${APP_FILE}.`,
+    warning: `The API stays private, because ${PATH_CAVEATS[caveat]}. If browsers have to call it and it checks logins itself, ${remedy} in ${APP_FILE}.`,
   });
   return answer === YES;
 }
@@ -80,13 +80,13 @@ function writePaths({ sheet }: App, api: App, link: Link): readonly string[] {
   const toApi = (prefixes: readonly string[]) => ({
     paths: Object.fromEntries(prefixes.map((prefix) => [prefix, key])),
   });
-  const doubt = doubtOf(link);
-  const isOpened = doubt !== undefined && isOpenDoubt(link) && mayOpen(api, link, doubt);
+  const caveat = caveatOf(link);
+  const isOpened = caveat !== undefined && hasOpenCaveat(link) && mayOpen(api, link, caveat);
   if (isOpened && link.way !== 'paths') api.sheet.write({ public: undefined });
   const isPublic = 'Everyone on the internet can call the app behind a path';
-  const isSent = doubt === undefined || (isOpened && link.way === 'paths');
+  const isSent = caveat === undefined || (isOpened && link.way === 'paths');
   if (isSent) sheet.write(toApi(link.prefixes), isPublic);
-  else sheet.offer(toApi(link.prefixes), `This is off, because ${PATH_DOUBTS[doubt]}. ${isPublic}`);
+  else sheet.offer(toApi(link.prefixes), `This is off, because ${PATH_CAVEATS[caveat]}. ${isPublic}`);
   const others = link.routes.filter((each) => !link.prefixes.some((prefix) => `${prefix}/`.startsWith(`${each}/`)));
   for (const route of others)
     sheet.offer(toApi([route]), `"${key}" has routes here too. Uncomment this line if visitors need them`);
@@ -163,8 +163,8 @@ function judgeApi(api: App, { prefixes, isApiPublic }: Site): void {
       `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths that are sent to the API`,
     );
   // At an address of its own, the API has to allow the origin of the front end.
-  const isReadFromValue = api.variables.some(({ name, isRead }) => isRead === true && OF_ORIGIN.test(name));
-  if (!isApiPublic || prefixes.length > 0 || isReadFromValue || findText(code, /./, ANY_ORIGIN).length > 0) return;
+  const isReadFromVariable = api.variables.some(({ name, isRead }) => isRead === true && OF_ORIGIN.test(name));
+  if (!isApiPublic || prefixes.length > 0 || isReadFromVariable || findText(code, /./, ANY_ORIGIN).length > 0) return;
   const [fixed] = findText(code, /\.(?:py|go|[cm]?[jt]s)$/, FIXED_ORIGINS);
   if (fixed !== undefined)
     api.sheet.refuse(
@@ -202,5 +202,5 @@ export function connectSite(layout: Arrangement, [frontEnd, api]: readonly App[]
   };
   judgeApi(api, site);
   judgeCalls(frontEnd, layout, site, remarks);
-  return forValues(site, link);
+  return forVariables(site, link);
 }

@@ -5,8 +5,8 @@ import type { Service } from '../read/service';
 import { findWorker, type Offer } from './commands';
 import type { Part } from './parts';
 import { isNamedAsWorker } from './serviceNames';
-import { commandOf, dropsCommand, roleValuesOf, type Team } from './services';
-import type { Doubt } from './doubts';
+import { commandOf, dropsCommand, roleVariablesOf, type Team } from './services';
+import type { Caveat } from './caveats';
 import type { Note } from '../../../core/deploy/project/frameworks/framework';
 
 export interface ProcessType {
@@ -15,7 +15,7 @@ export interface ProcessType {
   readonly command?: string | undefined;
   readonly count?: number | undefined;
   readonly source: string;
-  readonly doubt?: Doubt | undefined;
+  readonly caveat?: Caveat | undefined;
   /** No file of the project declares it. */
   readonly isGuess?: boolean;
   /** Absent: the usual time. */
@@ -80,7 +80,7 @@ function whyNoProcess(service: Service, part: Part, team: Team): string | undefi
   if (ports.length > 0 && !isWorker) return 'only one process type of an app gets requests';
   const isOfOtherStage = build !== undefined && web?.build !== undefined && build.target !== web.build.target;
   if (isOfOtherStage && !(isWorker && command !== undefined)) return 'it is built from another stage of the Dockerfile';
-  const isCopyOfWeb = web !== undefined && (command ?? entrypoint ?? roleValuesOf(service, team)[0]) === undefined;
+  const isCopyOfWeb = web !== undefined && (command ?? entrypoint ?? roleVariablesOf(service, team)[0]) === undefined;
   return isCopyOfWeb && !isWorker ? 'it has no command of its own' : undefined;
 }
 
@@ -143,7 +143,7 @@ function findReleaseOfServices(team: Team): Pick<Processes, 'release' | 'leftOut
     release: steps[0] && {
       command: steps.map(({ command }) => command).join(' && '),
       source: steps[0].source,
-      doubt: migrations.length > 0 ? undefined : { kind: 'mayDoMore', service: steps[0].name },
+      caveat: migrations.length > 0 ? undefined : { kind: 'mayDoMore', service: steps[0].name },
     },
     leftOut: [
       ...dropped.map(droppedCommand),

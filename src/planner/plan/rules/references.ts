@@ -1,6 +1,6 @@
 /** Rewrites a value that names a PostgreSQL or a Redis, so that it refers to the cluster's. */
 import { findHost } from '../../../core/deploy/env/hosts';
-import { SIGNS, type Store } from './valueSigns';
+import { SIGNS, type Store } from './variableSigns';
 
 const FIELDS = [
   ['host', /(?:HOST|HOSTNAME|SERVER)$/],

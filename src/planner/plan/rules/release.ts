@@ -4,11 +4,11 @@ import { expandScripts } from '../../../core/deploy/project/facts/manifest';
 import { inFolder, type App } from './app';
 import type { Offer } from './commands';
 import { expandStart, findMigration, MIGRATES } from './migrations';
-import { mayRun, showCommand } from './tableDoubts';
+import { mayRun, showCommand } from './tableCaveats';
 import { mayErase } from './tableScripts';
 import type { TableFiles } from '../../facts/tableFiles';
-import type { Doubt } from './doubts';
-import { describeDoubt } from './doubts';
+import type { Caveat } from './caveats';
+import { describeCaveat } from './caveats';
 
 function offerOfOtherHost({ needs }: App): Offer | undefined {
   const found = needs.otherHosts?.release.find(({ sign }) => sign !== '' && !sign.includes('\n'));
@@ -21,7 +21,7 @@ export function offerOfMigration(app: App, files: TableFiles): Offer | undefined
   return offer?.isScript === true && mayErase(app, files, offer.command) ? undefined : offer;
 }
 
-/** A service that runs once comes first, then another host's file, and last the framework. One without a doubt wins. */
+/** A service that runs once comes first, then another host's file, and last the framework. One without a caveat wins. */
 function chooseOffer(app: App, migration: Offer | undefined): { offer: Offer | undefined; isDeclared: boolean } {
   const ofServices = app.processes.release;
   const declared = offerOfOtherHost(app);
@@ -29,15 +29,15 @@ function chooseOffer(app: App, migration: Offer | undefined): { offer: Offer | u
   const offers = [ofServices, found && { ...found, source: inFolder(app, found.source) }].filter(
     (each) => each !== undefined,
   );
-  const offer = offers.find(({ doubt }) => doubt === undefined) ?? offers[0];
+  const offer = offers.find(({ caveat }) => caveat === undefined) ?? offers[0];
   return { offer, isDeclared: declared !== undefined || offer === ofServices };
 }
 
-/** Returns the command, with its doubt. `doubtOf` judges one that the project does not declare. */
+/** Returns the command, with its caveat. `caveatOf` judges one that the project does not declare. */
 export function writeRelease(
   app: App,
   migration: Offer | undefined,
-  doubtOf: (offer: Offer) => Doubt | undefined,
+  caveatOf: (offer: Offer) => Caveat | undefined,
 ): Offer | undefined {
   const { sheet, needs, processes } = app;
   const listed = needs.procfile.get('release');
@@ -46,18 +46,18 @@ export function writeRelease(
   const { offer, isDeclared } = chooseOffer(app, migration);
   if (offer === undefined) return undefined;
   const { command, source } = offer;
-  const doubt = offer.doubt ?? (offer === processes.release || !isDeclared ? doubtOf(offer) : undefined);
+  const caveat = offer.caveat ?? (offer === processes.release || !isDeclared ? caveatOf(offer) : undefined);
   // A `push` can drop columns, so it runs only on an empty database.
   const isPush = !isDeclared && interactivePushOf(command) !== undefined;
-  const isRun = mayRun(sheet, 'release', { name: showCommand(command), when: 'before each release', doubt });
+  const isRun = mayRun(sheet, 'release', { name: showCommand(command), when: 'before each release', caveat });
   sheet.writeUnless(
-    isRun ? undefined : `${describeDoubt(doubt) ?? ''}. Without it, no migration runs before a release`,
+    isRun ? undefined : `${describeCaveat(caveat) ?? ''}. Without it, no migration runs before a release`,
     isPush ? { init: { command } } : { release: command },
     source,
   );
   if (processes.release !== undefined && processes.release !== offer)
     sheet.leaveOut(processes.release.source, 'The service that runs once. If the app needs it, use Run Command in App');
-  return { ...offer, doubt };
+  return { ...offer, caveat };
 }
 
 export function refuseUnfitMigrations(app: App): void {

@@ -7,7 +7,7 @@ import { inFolder, type App } from './app';
 import { expandStart } from './migrations';
 import type { ProcessType } from './processes';
 import { draftProcess } from '../../../core/deploy/file/draft';
-import { describeDoubt } from './doubts';
+import { describeCaveat } from './caveats';
 import { isStatic } from './staticPages';
 import { because } from '../sheet';
 
@@ -64,14 +64,14 @@ export function writeProcesses(app: App): void {
   // The image of an app with only workers may name a port all the same.
   if (!isMain && !processes.types.some(({ type }) => type === 'web')) sheet.write({ processes: { web: { count: 0 } } });
   for (const each of processes.types) {
-    const { type, stopSeconds, doubt } = each;
+    const { type, stopSeconds, caveat } = each;
     const { count, reason } = findCount(app, each);
     const command = needs.procfile.has(type) || sheet.isOwn(`processes/${type}`) ? undefined : each.command;
     const process = draftProcess(type, { count: Math.max(0, Math.min(count, MAX_PROCESSES)), command, stopSeconds });
     if (process === undefined) continue;
     const keys = { processes: { [type]: process } };
-    if (doubt === undefined) sheet.write(keys, reason);
-    else sheet.offer(keys, `This is off, because ${describeDoubt(doubt) ?? ''}. Without it, no background job runs`);
+    if (caveat === undefined) sheet.write(keys, reason);
+    else sheet.offer(keys, `This is off, because ${describeCaveat(caveat) ?? ''}. Without it, no background job runs`);
   }
   if (replacesCommand(app))
     sheet.leaveOut(inFolder(app, 'Procfile'), "The Dockerfile's command, which the Procfile's replaces");

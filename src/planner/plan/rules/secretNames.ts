@@ -1,5 +1,5 @@
 /** What the words of a name say about a secret. Any other word, such as STRIPE, may be a service that has to know it too. */
-import { isPublicName, isSecretName } from '../../../core/model/apps/buildValues';
+import { isPublicName, isSecretName } from '../../../core/model/apps/buildVariables';
 import { consistsOf, guardsLogin } from '../../../core/deploy/env/nameWords';
 
 const OF_SIGNING =

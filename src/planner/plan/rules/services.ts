@@ -1,6 +1,6 @@
 /** What each Compose service of one app is for, and the command that it runs in the cluster. */
 import { CMD, ENTRYPOINT } from '../../../core/model/apps/appSettings';
-import { isSecretName } from '../../../core/model/apps/buildValues';
+import { isSecretName } from '../../../core/model/apps/buildVariables';
 import { parseDockerfile } from '../../../core/deploy/dockerfile/parse';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
@@ -69,7 +69,7 @@ export function findTeam({ services, build }: Part, all: readonly Service[], isC
 }
 
 /** The variables that choose the role of a process, such as `MODE=worker`. */
-export function roleValuesOf(service: Service, { web }: Team): Variable[] {
+export function roleVariablesOf(service: Service, { web }: Team): Variable[] {
   if (web === undefined || service === web) return [];
   return service.variables.filter(({ name, value, own }) => {
     const usual = web.variables.find((each) => each.name === name);
@@ -95,7 +95,7 @@ export function commandOf(service: Service, team: Team): string {
   ];
   // The services that it waits for have other names here, and are ready before the release.
   const line = words.filter(Boolean).join(' ').replaceAll(WAITING, '');
-  const exports = roleValuesOf(service, team).map(({ name, value = '' }) => `export ${name}=${value};`);
+  const exports = roleVariablesOf(service, team).map(({ name, value = '' }) => `export ${name}=${value};`);
   return [...exports, line].join(' ');
 }
 
@@ -106,6 +106,6 @@ export function sharedVariablesOf(services: readonly Service[], team: Team): Var
   const ofOtherBuild = team.isOtherBuild
     ? ofWeb.filter(({ name, value }) => name === 'PORT' || value?.startsWith('/') === true)
     : [];
-  const unshared = new Set([...services.flatMap((service) => roleValuesOf(service, team)), ...ofOtherBuild]);
+  const unshared = new Set([...services.flatMap((service) => roleVariablesOf(service, team)), ...ofOtherBuild]);
   return [...ofWeb, ...services.flatMap(({ variables }) => variables)].filter((each) => !unshared.has(each));
 }

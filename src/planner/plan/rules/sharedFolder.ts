@@ -48,8 +48,8 @@ export function writeUploads(app: App, volume: KeptVolume | undefined): void {
   if (found === undefined) return;
   const { path: uploads, bucketClient, sign, source } = found;
   const lost = 'Without a shared folder, the files there are lost at each deploy';
-  const doubt = bucketClient && `the app may store its uploads in a bucket with ${bucketClient}. ${lost}`;
+  const caveat = bucketClient && `the app may store its uploads in a bucket with ${bucketClient}. ${lost}`;
   if (uploads === undefined)
     sheet.offer({ uploads: '/app/uploads' }, `The app uses ${sign}, but this path is only an example. ${lost}`);
-  else sheet.writeUnless(doubt, { uploads }, `${sign} in ${inFolder(app, source)}`);
+  else sheet.writeUnless(caveat, { uploads }, `${sign} in ${inFolder(app, source)}`);
 }

@@ -8,9 +8,9 @@ import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { has, inFolder, type App } from './app';
 import { uses } from './parts';
-import { ownValueOf } from './value';
+import { envFileValueOf } from './examinedVariable';
 import { YES } from '../sheet';
-import { hostOf, isAbout, isRemote, sampleOf, type Store } from './valueSigns';
+import { hostOf, isAbout, isRemote, sampleOf, type Store } from './variableSigns';
 import type { LayoutWithTables } from './tables';
 import { draftDatabase } from '../../../core/deploy/file/draft';
 
@@ -50,7 +50,7 @@ export function findOwnServer(
 
 /** The same with the values of `.env`. */
 export const findServerInEnv = (app: App, isStore: (name: string, text: string) => boolean): Variable | undefined =>
-  findOwnServer(app, isStore, (each) => ownValueOf(each) ?? each.value);
+  findOwnServer(app, isStore, (each) => envFileValueOf(each) ?? each.value);
 
 /** The name of the variable that leads to the owner's own server. One in `.env` may be for development, so they are asked. */
 function chooseOwnServer(app: App, store: Store, isLikely: boolean): string | undefined {
@@ -120,7 +120,8 @@ function isLikelyUsed({ app, store, service, url }: Need): boolean {
   return (service ?? findRequirement(app, store) ?? url ?? app.needs.ask('worker')[0]) !== undefined;
 }
 
-export const furtherDatabasesOf = ({ needs }: App): readonly string[] => needs.ask('furtherDatabases')[0]?.value ?? [];
+export const additionalDatabasesOf = ({ needs }: App): readonly string[] =>
+  needs.ask('additionalDatabases')[0]?.value ?? [];
 
 /** The code names a host, although it reads no variable for the store. */
 function refuseHostInCode({ app, store, service }: Need): void {
@@ -151,7 +152,7 @@ function writeStore(need: Need, hasVectorInSql: boolean): void {
     hasVectorInSql ||
     service?.image.includes('vector') === true ||
     findPackage(app.needs.code, 'pgvector') !== undefined;
-  const keys = store === 'redis' ? { redis: true } : { database: draftDatabase(furtherDatabasesOf(app), hasVector) };
+  const keys = store === 'redis' ? { redis: true } : { database: draftDatabase(additionalDatabasesOf(app), hasVector) };
   if (ownServer !== undefined) app.sheet.writeUnless(`${ownServer} names a server of your own`, keys, source);
   else app.sheet.writeUnless(isLikelyUsed(need) ? undefined : 'the app may not need it', keys, source);
 }

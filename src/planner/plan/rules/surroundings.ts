@@ -1,17 +1,17 @@
 /** What the variables of an app can point to, once the apps and their stores are chosen. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import { variableOf } from '../../../core/model/data/databaseNames';
 import { REDIS_VARIABLE } from '../../../core/model/data/redis';
-import { findUses, namesWithDefault } from '../../../core/deploy/dockerfile/buildValues';
+import { findUses, namesWithDefault } from '../../../core/deploy/dockerfile/buildVariables';
 import { readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
 import { parseDockerfile } from '../../../core/deploy/dockerfile/parse';
-import { ENV_FILES } from '../../../core/deploy/source/publicValues';
+import { ENV_FILES } from '../../../core/deploy/source/publicVariables';
 import type { ActiveService } from '../read/files';
 import { has, isPrivateApp, type App } from './app';
-import { furtherDatabasesOf } from './stores';
-import type { Destination, Surroundings } from './value';
-import { COMMON_VALUES, sampleOf, type Store } from './valueSigns';
+import { additionalDatabasesOf } from './stores';
+import type { Destination, Surroundings } from './examinedVariable';
+import { COMMON_VARIABLES, sampleOf, type Store } from './variableSigns';
 
 /** What all apps of the folder share. */
 export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts' | 'site'> {
@@ -59,8 +59,8 @@ function findBuiltIn({ needs: { ownVariables, image, copiedFiles } }: App): Set<
 export function surroundingsOf(app: App, { apps, hosts, localPorts, site }: Network): Surroundings {
   const stores = (['database', 'redis'] as const).filter((store) => has(app, store));
   const variablesOf = (store: Store): string[] =>
-    store === 'redis' ? [REDIS_VARIABLE] : ['', ...furtherDatabasesOf(app)].map(variableOf);
-  const meanings = [COMMON_VALUES, ...app.needs.ask('values').map(({ value }) => value)];
+    store === 'redis' ? [REDIS_VARIABLE] : ['', ...additionalDatabasesOf(app)].map(variableOf);
+  const meanings = [COMMON_VARIABLES, ...app.needs.ask('values').map(({ value }) => value)];
 
   return {
     app: app.key,

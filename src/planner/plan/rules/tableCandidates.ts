@@ -8,10 +8,10 @@ import { groupBy, groupSql, sortSamples, tablesIn, withIncluded, type SqlGroup }
 import { expandIncludes, isSampleData, numberedFolderOf } from '../../../core/deploy/sql/includes';
 import { isMigration } from '../../../core/deploy/sql/migrations';
 import { findUndoing, type Undoing } from '../../../core/deploy/sql/undoing';
-import { doubtIgnored, doubtRowsOfSql, isAsked, isIgnored, withoutUnusablePasswords } from './tableDoubts';
+import { caveatOfIgnored, caveatOfSqlRows, isAsked, isIgnored, withoutUnusablePasswords } from './tableCaveats';
 import { findCreationAtStart } from './tablesAtStart';
 import { findTableScripts, sourcesOf, writesBesideRecord, WRITES_ROWS, type TableScript } from './tableScripts';
-import type { Doubt } from './doubts';
+import type { Caveat } from './caveats';
 
 export interface Candidate extends SqlGroup {
   readonly sql: readonly SqlText[];
@@ -20,7 +20,7 @@ export interface Candidate extends SqlGroup {
   readonly watched: ReadonlyMap<string, string>;
   /** As far as they are known. */
   readonly tables: readonly string[];
-  readonly doubt: Doubt | undefined;
+  readonly caveat: Caveat | undefined;
 }
 
 export interface Candidates {
@@ -32,7 +32,7 @@ export interface Candidates {
 
 const textsOf = (files: readonly SqlFile[]) => files.map(({ name, text }) => [name, text] as const);
 
-function doubtFitness(files: readonly SqlFile[]): Doubt | undefined {
+function caveatOfFitness(files: readonly SqlFile[]): Caveat | undefined {
   if (files.some(({ isForSupabase }) => isForSupabase)) return { kind: 'forSupabase' };
   return files.some(({ name, hasRows }) => hasRows && /backup/i.test(name)) ? { kind: 'isBackup' } : undefined;
 }
@@ -55,18 +55,19 @@ function ofSql({ source, files: given }: SqlGroup, all: JudgedFiles, isDeclared 
   const files = withIncluded(given, all.sql);
   const watched = new Map(textsOf([...files, ...all.migrations]));
   const names = files.map(({ name }) => name);
-  const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtRowsOfSql(files);
-  return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), doubt };
+  const caveat =
+    (isDeclared ? undefined : caveatOfFitness(files)) ?? caveatOfIgnored(names, all) ?? caveatOfSqlRows(files);
+  return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), caveat };
 }
 
 const isNamedIn = (text: string, { name }: SqlFile): boolean => text.includes(path.posix.basename(name));
 
 /** A migration may insert rows that the app needs, and notes itself in one. `steps` are those in code, by their paths. */
-function doubtRows(
+function caveatOfRows(
   { source, kind, text, called }: TableScript,
   read: readonly SqlFile[],
   steps: readonly (readonly [string, string])[],
-): Doubt | undefined {
+): Caveat | undefined {
   const [file] =
     steps.find(([, code]) => WRITES_ROWS.test(code) && PASSWORD.test(withoutUnusablePasswords(code))) ?? [];
   if (file !== undefined) return { kind: 'hasPasswords', file };
@@ -75,7 +76,7 @@ function doubtRows(
     kind === 'migrates'
       ? writesBesideRecord(code)
       : /seed/i.test(source) || WRITES_ROWS.test(code) || read.some(isSampleData);
-  return doubtRowsOfSql(read) ?? (isSeed && kind !== 'rows' ? { kind: 'isSeed' } : undefined);
+  return caveatOfSqlRows(read) ?? (isSeed && kind !== 'rows' ? { kind: 'isSeed' } : undefined);
 }
 
 function ofScript(app: App, script: TableScript, files: TableFiles): Candidate {
@@ -95,14 +96,14 @@ function ofScript(app: App, script: TableScript, files: TableFiles): Candidate {
     script,
     watched,
     tables: [...tablesIn(read), ...findCreatedTables(text)],
-    doubt: script.doubt ?? doubtIgnored([...watched.keys()], files) ?? doubtRows(script, read, steps),
+    caveat: script.caveat ?? caveatOfIgnored([...watched.keys()], files) ?? caveatOfRows(script, read, steps),
   };
 }
 
 /** Each preference counts only if it leaves a candidate. */
 function narrow(all: readonly Candidate[], commands: string): readonly Candidate[] {
-  const fitting = all.filter(({ doubt }) => doubt === undefined || isAsked(doubt));
-  const tracked = fitting.filter(({ doubt }) => doubt?.kind !== 'isIgnored');
+  const fitting = all.filter(({ caveat }) => caveat === undefined || isAsked(caveat));
+  const tracked = fitting.filter(({ caveat }) => caveat?.kind !== 'isIgnored');
   const usable = tracked.length > 0 ? tracked : fitting;
   const most = Math.max(...usable.map(({ tables }) => tables.length));
   const isAppliedByScript = ({ files }: Candidate): boolean =>
@@ -160,9 +161,9 @@ export function findCandidates(
   const likely = narrow(all, commands.join('\n'));
   const place = findCreationAtStart(app, sources, sql, new Set(likely[0]?.tables));
   if (place === undefined) return withSamples(all, likely);
-  const doubt: Doubt = { kind: 'createsAtStart', place };
+  const caveat: Caveat = { kind: 'createsAtStart', place };
   return withSamples(
-    likely.map((each) => ({ ...each, doubt })),
+    likely.map((each) => ({ ...each, caveat })),
     [],
   );
 }

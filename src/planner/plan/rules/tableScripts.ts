@@ -15,7 +15,7 @@ import { findConnections, findConnectionsOf, findWrittenAddresses, FIRST_ARGUMEN
 import type { Image } from '../../../core/deploy/dockerfile/inImage';
 import { isPlainPath } from '../../../core/deploy/project/facts/project';
 import { findCalledCode, importsOf, stemOf, withImports, type Sources } from '../../facts/modules';
-import type { Doubt } from './doubts';
+import type { Caveat } from './caveats';
 
 export interface TableScript extends Offer {
   /** `migrates`: it notes in the database what it has applied. `appliesFiles`: its tables are all in SQL files. */
@@ -176,9 +176,9 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
       origin === FIRST_ARGUMENT ? offer.command.endsWith(' "$DATABASE_URL"') : ofCluster.has(origin);
     // A .env file in the image may override the cluster's variables.
     const isOwn = connections.length > 0 && connections.every(leadsToCluster) && copiedFiles.length === 0;
-    const doubts: (Doubt | false | undefined)[] = [
+    const caveats: (Caveat | false | undefined)[] = [
       /["'`]psql\b/.test(text) && { kind: 'callsPsql' },
-      offer.doubt,
+      offer.caveat,
       !isOwn && { kind: 'mayReachOtherDatabase' },
     ];
     return {
@@ -187,7 +187,7 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
       kind,
       text,
       called,
-      doubt: doubts.find((each) => typeof each === 'object'),
+      caveat: caveats.find((each) => typeof each === 'object'),
     };
   }
 

@@ -8,15 +8,15 @@ import { findInitScripts } from './initScripts';
 import type { Layout } from './parts';
 import { refuseUnfitMigrations, writeRelease, offerOfMigration } from './release';
 import { findCandidates, type Candidate, type Candidates } from './tableCandidates';
-import { isAsked, judgeRowSecurity, mayRun, showCommand } from './tableDoubts';
+import { isAsked, judgeRowSecurity, mayRun, showCommand } from './tableCaveats';
 import { isRepeatable } from './tableScripts';
 import type { Offer } from './commands';
-import { doubtRelease } from './releaseDoubts';
+import { caveatOfRelease } from './releaseCaveats';
 import type { SqlFile } from '../../../core/deploy/sql/sqlFile';
 import { numberedFolderOf } from '../../../core/deploy/sql/includes';
 import { isMigration, withTablesFirst, migrationFolderOf } from '../../../core/deploy/sql/migrations';
 import { joinNames, formatSize } from '../../../core/model/format';
-import { describeDoubt } from './doubts';
+import { describeCaveat } from './caveats';
 import { because, type Sheet } from '../sheet';
 import { DATABASE_VARIABLE } from '../../../core/model/data/database';
 
@@ -58,7 +58,7 @@ function findTool(app: App, { likely }: Candidates) {
   const [only] = likely;
   if (only?.script === undefined || likely.length > 1 || !isRepeatable(only.script)) return undefined;
   const source = path.posix.relative(`/${app.build?.place ?? ''}`, `/${only.source}`);
-  return { command: only.script.command, source, doubt: only.doubt };
+  return { command: only.script.command, source, caveat: only.caveat };
 }
 
 const FLAWS: Readonly<Record<NonNullable<SqlFile['flaw']>, string>> = {
@@ -96,15 +96,15 @@ function chooseCandidate(sheet: Sheet, likely: readonly Candidate[]): Candidate 
   const [only, ...others] = likely;
   if (only === undefined) return undefined;
   if (others.length === 0)
-    return mayRun(sheet, 'tables', { name: nameOf(only), when: 'to create the tables', doubt: only.doubt })
+    return mayRun(sheet, 'tables', { name: nameOf(only), when: 'to create the tables', caveat: only.caveat })
       ? only
       : undefined;
   const answer = sheet.ask('tables', {
     title: 'What creates the tables? Choose the one that is up to date',
     answers: [
       ...likely.map((each) => {
-        const doubt = describeDoubt(each.doubt);
-        const check = doubt === undefined ? '' : `. Check it first, because ${doubt}`;
+        const caveat = describeCaveat(each.caveat);
+        const check = caveat === undefined ? '' : `. Check it first, because ${caveat}`;
         return { label: each.source, detail: `Runs ${nameOf(each)}, only while the database is empty${check}` };
       }),
       { label: 'None of These', detail: 'The database stays empty' },
@@ -128,12 +128,12 @@ function writeInit({ sheet }: App, candidates: Candidates, { sql }: TableFiles):
   const chosen = chooseCandidate(sheet, likely);
   const first = chosen ?? all[0];
   if (first === undefined) return;
-  const { source, script, files, doubt } = first;
+  const { source, script, files, caveat } = first;
   const listed = script === undefined ? listSql(first, sql) : undefined;
   const init = listed ?? { command: script?.command };
-  const why = describeDoubt(doubt) ?? 'other files may create the tables too';
+  const why = describeCaveat(caveat) ?? 'other files may create the tables too';
   if (first === chosen) sheet.write({ init }, script === undefined ? '' : because(source));
-  else if (listed && likely.includes(first) && doubt?.kind !== 'isIgnored' && files.some(isMigration)) {
+  else if (listed && likely.includes(first) && caveat?.kind !== 'isIgnored' && files.some(isMigration)) {
     // The folder stays listed, so that a deploy still finds the next migration.
     const skip = [...new Set([...first.sql.map(({ file }) => file), ...(listed.skip ?? [])])];
     sheet.write({ init: { sql: listed.sql } });
@@ -178,7 +178,7 @@ function leaveOutBesideRelease({ sheet }: App, { all }: Candidates): void {
 }
 
 /** The names of the variables that are known to lead to the app's database. */
-function listDatabaseValues({ sheet }: App): Set<string> {
+function listDatabaseVariables({ sheet }: App): Set<string> {
   const names = Object.entries(sheet.set.env ?? {}).flatMap(([name, value]) =>
     typeof value === 'string' && /\{\{database\.(?:url|host)/.test(value) ? name : [],
   );
@@ -194,8 +194,8 @@ function writeOwnTables(
 ): void {
   const tool = findTool(app, candidates);
   const written = release(tool);
-  const isOnlyWay = tool === undefined ? isAsked(written?.doubt) : written?.command === tool.command;
-  if (isOnlyWay || (written !== undefined && written.doubt === undefined)) {
+  const isOnlyWay = tool === undefined ? isAsked(written?.caveat) : written?.command === tool.command;
+  if (isOnlyWay || (written !== undefined && written.caveat === undefined)) {
     leaveOutBesideRelease(app, candidates);
     return;
   }
@@ -223,9 +223,9 @@ function leaveOutInitScripts({ sheet }: App, { service, sql, hasOthers }: InitSc
 export function writeTables(app: App, apps: readonly App[], layout: LayoutWithTables): void {
   const isFirst = app === apps.find((each) => has(each, 'database'));
   const own = filesOf(app, isFirst, layout);
-  const ofCluster = has(app, 'database') ? listDatabaseValues(app) : undefined;
+  const ofCluster = has(app, 'database') ? listDatabaseVariables(app) : undefined;
   const release = (migration?: Offer) =>
-    writeRelease(app, migration, (offer) => doubtRelease(app, offer, own, ofCluster));
+    writeRelease(app, migration, (offer) => caveatOfRelease(app, offer, own, ofCluster));
   if (ofCluster === undefined) {
     release();
     return;

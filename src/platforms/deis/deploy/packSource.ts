@@ -1,6 +1,6 @@
 /** Packs a folder for a build on Deis V1, without the files that git ignores and that would leak. */
 import { parseDockerfile } from '../../../core/deploy/dockerfile/parse';
-import { keepValuesOfImage, type BuildWithoutFiles } from '../../../core/deploy/env/valuesOfImage';
+import { keepVariablesOfImage, type BuildWithoutFiles } from '../../../core/deploy/env/variablesOfImage';
 import { openProject } from '../../../core/deploy/project/facts/project';
 import { findLostPassword } from '../../../core/deploy/pack/generatedSite';
 import { withoutIgnoredFiles } from '../../../core/deploy/pack/ignoredFiles';
@@ -13,7 +13,7 @@ import { changeConfig } from '../apps/changeConfig';
 import { withController } from '../apps/withController';
 
 /** The controller does not record which files an image was built with, so only the workspace remembers that this is settled. */
-async function storeValuesOfImage(run: Run, deploy: Deploy, build: BuildWithoutFiles): Promise<void> {
+async function storeVariablesOfImage(run: Run, deploy: Deploy, build: BuildWithoutFiles): Promise<void> {
   const { app, context } = deploy;
   const { releaseWithoutEnvFiles = Infinity } = context;
   if (build.envFiles.length === 0) return;
@@ -27,7 +27,7 @@ async function storeValuesOfImage(run: Run, deploy: Deploy, build: BuildWithoutF
   });
   if (running === undefined) return;
   const rules = { configKeyProblem, configValueProblem };
-  const values = await keepValuesOfImage(deploy, rules, build, Object.keys(running), (text) =>
+  const values = await keepVariablesOfImage(deploy, rules, build, Object.keys(running), (text) =>
     context.write(`Warning: ${text}\n`),
   );
   if (Object.keys(values).length === 0) return;
@@ -49,6 +49,6 @@ export async function packSource(
   const files = packed.names.filter((name) => !packed.isFolder(name));
   refuse(await findLostPassword((file) => project.read(file), instructions, files));
   for (const note of notes) context.write(`${note}\n`);
-  await storeValuesOfImage(run, deploy, { folder, dockerfile, envFiles });
+  await storeVariablesOfImage(run, deploy, { folder, dockerfile, envFiles });
   return packed;
 }

@@ -6,7 +6,7 @@ import type { UnitInstance } from '../../../core/model/cluster/snapshot';
 /** A unit that moves is loaded for 2 to 10 s before fleet starts it. After a boot it also waits for Docker. */
 const MAX_ARRIVAL_MS = 60_000;
 
-interface Look {
+interface Poll {
   readonly units: readonly Pick<Unit, 'name' | 'desiredState' | 'currentState' | 'machineId'>[];
   readonly instances: readonly UnitInstance[];
   /** Machines that are off or don't answer. fleet loads their units again after a boot. */
@@ -17,7 +17,7 @@ interface Look {
 /** Tells units that wait for their start from units that were stopped on their machine. systemd reports both as inactive. */
 export function findArrivals(
   before: FleetSeen | undefined,
-  { units, instances, away, on }: Look,
+  { units, instances, away, on }: Poll,
 ): Record<string, number> {
   const earlier = new Map(before?.instances.map((row) => [keyOf(row), row]));
   const wereLaunched = new Set(

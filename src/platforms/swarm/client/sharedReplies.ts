@@ -4,7 +4,7 @@ import type { CallName, StreamName } from '../../../protocol';
 
 const SHARED: readonly string[] = ['status', 'apps', 'readPlan', 'config'] satisfies CallName[];
 /** They change nothing, but each one has to look anew. */
-const LOOKS: readonly string[] = ['checkApp', 'checkChange', 'visitApp'] satisfies CallName[];
+const READ_ONLY: readonly string[] = ['checkApp', 'checkChange', 'visitApp'] satisfies CallName[];
 
 /** Counts all other requests when they end. One that has failed may still have taken effect. */
 let changes = 0;
@@ -15,7 +15,7 @@ export function sendOnce<T>(
   input: object,
   send: () => Promise<T>,
 ): Promise<T> {
-  if (!SHARED.includes(name)) return LOOKS.includes(name) ? send() : send().finally(() => (changes += 1));
+  if (!SHARED.includes(name)) return READ_ONLY.includes(name) ? send() : send().finally(() => (changes += 1));
   if (replies === undefined) return send();
   const key = JSON.stringify([changes, endpoint.clusterId, endpoint.name, name, input]);
   const reply = (replies.get(key) as Promise<T> | undefined) ?? send();

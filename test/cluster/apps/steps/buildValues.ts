@@ -39,7 +39,7 @@ export async function testBuildValues(cluster: AppsCluster): Promise<void> {
   const write = (text: string): void => void (output += text);
   const first = await deploy(cluster, 'built', sourceIn(folder), {
     write,
-    async offerBuildValues(uses) {
+    async offerBuildVariables(uses) {
       assert.equal(uses.map(({ name, by }) => `${by} ${name}`).join(), 'secret MY_TOKEN,arg MY_LISTED,arg MY_UNLISTED');
       await apps.setSettings(id, 'built', { buildValues: ['MY_TOKEN', 'MY_LISTED'] }, context);
     },

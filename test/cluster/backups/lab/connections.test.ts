@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import { after, afterEach, describe, it } from 'node:test';
 import { shareConnections } from '../../../../src/agent/database/apps/connections';
 import { createRole, dropRoleScript } from '../../../../src/agent/database/apps/roles';
-import { chooseLogin, sparePasswordOf, spareRoleOf } from '../../../../src/agent/apps/values/spareLogin';
+import { chooseLogin, sparePasswordOf, spareRoleOf } from '../../../../src/agent/apps/variables/spareLogin';
 import { runSql, SOCKET_ENV } from '../../../../src/agent/database/sql';
 import { runProgram } from '../../../../src/agent/system/program';
 import { databaseNameOf } from '../../../../src/protocol/database/apps';

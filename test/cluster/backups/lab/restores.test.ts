@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { beforeEach, describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../../src/agent/apps/agent';
-import { sparePasswordOf } from '../../../../src/agent/apps/values/spareLogin';
+import { sparePasswordOf } from '../../../../src/agent/apps/variables/spareLogin';
 import { createSpareScript } from '../../../../src/agent/database/apps/spareRole';
 import { newAppRecord } from '../../../../src/agent/cluster/appRecord';
 import { rowSecurity } from '../../../../src/agent/gate/rowSecurity';

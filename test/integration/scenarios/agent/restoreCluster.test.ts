@@ -3,7 +3,7 @@ import dns from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';
 import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../../src/agent/apps/changes/change';
-import { withDatabase } from '../../../../src/agent/apps/values/databaseValues';
+import { withDatabase } from '../../../../src/agent/apps/variables/databaseVariables';
 import { folderMounts, mountedFolder } from '../../../../src/agent/apps/containers/folderMount';
 import { createAppRecord, readApp, updateApp, type AppRecord } from '../../../../src/agent/cluster/appRecord';
 import { databaseRecordName } from '../../../../src/agent/cluster/databaseRecord';

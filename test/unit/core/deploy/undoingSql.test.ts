@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SchemaAdapter } from '../../../../src/agent/database/dumps/adaptSchema';
 import { findLackingSql } from '../../../../src/agent/restore/database/lackingSql';
-import { withoutUnusablePasswords } from '../../../../src/planner/plan/rules/tableDoubts';
+import { withoutUnusablePasswords } from '../../../../src/planner/plan/rules/tableCaveats';
 import { describeSql } from '../../../../src/core/deploy/sql/sqlFile';
 import { offerSql } from '../../../../src/core/deploy/sql/offer';
 import { findPasswordWriters } from '../../../../src/core/deploy/sql/passwords';

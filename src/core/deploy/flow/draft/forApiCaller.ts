@@ -13,7 +13,7 @@ const NO_CHANGES: Omit<FileProposal, 'app'> = {
   isReleased: false,
   changes: [],
   secrets: [],
-  ownValues: [],
+  envFiles: [],
   stores: [],
   notices: [],
 };

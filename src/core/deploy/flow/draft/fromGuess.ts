@@ -79,9 +79,9 @@ async function saveAndFollow(flow: Flow, given: FolderRequest, compared: Compare
 
 /** The draft's own values may refer to the apps. What the user has typed, or `.env` has, is only text. */
 function withDraftedValues(answer: FileAnswer, { draft, sheets }: ComparedDraft): FileAnswer {
-  const values = [...sheets].map(([app, { withheld, envValues }]) => {
+  const values = [...sheets].map(([app, { withheld, envFileVariables }]) => {
     const given = [...(answer.values.get(app) ?? [])].map(([name, text]) => {
-      const isDrafted = envValues.some((each) => each.name === name && each.value === text);
+      const isDrafted = envFileVariables.some((each) => each.name === name && each.value === text);
       return [name, isDrafted ? text : escapeReferences(text)] as const;
     });
     return [app, new Map([...given, ...withheld])] as const;
@@ -95,7 +95,7 @@ function withDraftedValues(answer: FileAnswer, { draft, sheets }: ComparedDraft)
 }
 
 /** If the user sends a variable from `.env` that the draft sets too, the file asks for it instead. That may raise another question. */
-async function leaveSentValues(flow: Flow, request: FolderRequest, proposed: ComparedDraft, { values }: FileAnswer) {
+async function leaveSentVariables(flow: Flow, request: FolderRequest, proposed: ComparedDraft, { values }: FileAnswer) {
   const { app, sheets, drafted } = proposed;
   const { source, choices } = drafted;
   const own = new Map(choices.own);
@@ -128,7 +128,7 @@ export async function fromGuess(flow: Flow, request: FolderRequest, suggested: s
       await flow.display.wroteFile?.(folder, APP_FILE);
       throw cancelled();
     } else {
-      const { compared: last = compared } = await leaveSentValues(flow, request, proposed, answer);
+      const { compared: last = compared } = await leaveSentVariables(flow, request, proposed, answer);
       const follow = answer.isSaved ? saveAndFollow : followFile;
       return await follow(flow, request, last, withDraftedValues(answer, proposed));
     }

@@ -18,7 +18,7 @@ import { variableOf } from '../../../model/data/databaseNames';
 import { joinNames } from '../../../model/format';
 import { REDIS_VARIABLE } from '../../../model/data/redis';
 
-type DeclaredValue = NonNullable<AppKeys['env']>[string];
+type DeclaredVariable = NonNullable<AppKeys['env']>[string];
 
 export interface RunningPart extends Addressed {
   readonly live: LiveApp;
@@ -47,7 +47,7 @@ const replaceAddress = (text: string, address: string, reference: string): strin
 const keysIn = (guess: DraftedApp | undefined): AppKeys[] => (guess === undefined ? [] : [guess.set, guess.offered]);
 
 /** No name has to be judged secret, because only what is known to be harmless is written. */
-function valueOf({ live, guess }: RunningPart, name: string, all: readonly RunningPart[]): DeclaredValue {
+function valueOf({ live, guess }: RunningPart, name: string, all: readonly RunningPart[]): DeclaredVariable {
   const value = live.config[name] ?? '';
   const known = keysIn(guess).flatMap(({ env }) => env?.[name] ?? []);
   // These come first, because the value alone does not tell `host` from `localHost` in a cluster on this computer.
@@ -89,7 +89,7 @@ function draftApp(part: RunningPart, all: readonly RunningPart[]): DraftedApp {
     const target = all.find((each) => each.name === app)?.key;
     return target === undefined ? [] : [[prefix, strip ? { app: target, strip } : target] as const];
   });
-  const further = databases.filter((each) => each !== '');
+  const additional = databases.filter((each) => each !== '');
   const hasVector =
     fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
     keysIn(guess).some(({ database }) => typeof database === 'object' && database.vector === true);
@@ -109,7 +109,7 @@ function draftApp(part: RunningPart, all: readonly RunningPart[]): DraftedApp {
     https: settings.prefersHttps === true ? true : undefined,
     internalName: settings.internalName === name ? undefined : (settings.internalName ?? undefined),
     paths: Object.fromEntries(paths),
-    ...(databases.length > 0 && { database: draftDatabase(further, hasVector), init }),
+    ...(databases.length > 0 && { database: draftDatabase(additional, hasVector), init }),
     redis: live.hasRedis ? true : undefined,
     uploads: live.uploads,
     release: commands.get('release'),

@@ -4,7 +4,7 @@ import { isDeployFailure } from '../../../model/deploys/deployFailure';
 import type { FolderSource } from '../../../ports/apps';
 import { splitCommand, DEFAULT_SETTINGS } from '../../../model/apps/appSettings';
 import { isReadWith } from '../../env/ownRules';
-import { withProblems, type OwnChoice, type OwnValue } from '../../file/ownValues';
+import { withProblems, type EnvFileChoice, type OfferedVariable } from '../../file/offeredVariables';
 import { refersToStore } from '../../file/references';
 import { appNameOf } from '../../file/appFile';
 import { parseAppFile } from '../../file/parse';
@@ -83,31 +83,31 @@ function readOwn({ apps }: ComparedFile): Map<string, Set<string>> {
 }
 
 /** Each app is offered only what it gets on the developer's computer, also if only the rules of the draft have found it. */
-function withEnvValues({ ownValues: all, secrets }: FileProposal, sheets: Sheets): readonly OwnChoice[] {
-  const isMeant = ({ app, name, isAsked, problem }: OwnValue): boolean =>
+function withEnvFileVariables({ envFiles: all, secrets }: FileProposal, sheets: Sheets): readonly EnvFileChoice[] {
+  const isMeant = ({ app, name, isAsked, problem }: OfferedVariable): boolean =>
     isAsked || (problem !== undefined && !/^\w+$/.test(name)) || sheets.get(app)?.envNames.has(name) === true;
-  const ownValues = all
+  const envFiles = all
     .map((choice) => ({ ...choice, values: choice.values.filter(isMeant) }))
     .filter(({ values }) => values.length > 0);
   const isOffered = (app: string, name: string): boolean =>
-    ownValues.some(({ values }) => values.some((each) => each.app === app && each.name === name));
+    envFiles.some(({ values }) => values.some((each) => each.app === app && each.name === name));
   const more = [...sheets].flatMap(([app, sheet]) =>
-    sheet.envValues
+    sheet.envFileVariables
       .filter(({ name }) => !isOffered(app, name) && !sheet.isOwn(`env/${name}`))
       .map((each) => {
         const isAsked = secrets.some((secret) => secret.app === app && secret.name === each.name);
         return { ...each, app, isAsked, withheld: undefined, isOfDraft: true };
       }),
   );
-  if (ownValues.length === 0) return more.slice(0, 1).map(({ source }) => ({ file: source, values: more }));
-  return ownValues.map(({ file, values }) => ({
+  if (envFiles.length === 0) return more.slice(0, 1).map(({ source }) => ({ file: source, values: more }));
+  return envFiles.map(({ file, values }) => ({
     file,
     values: [...values, ...more.filter(({ name, source }) => isReadWith(file, name, source))],
   }));
 }
 
 /** A withheld variable is not asked for, and the question for any other says why. */
-function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
+function withKnownVariables(proposal: FileProposal, sheets: Sheets): FileProposal {
   const isWithheld = (app: string, name: string): boolean => sheets.get(app)?.withheld.has(name) === true;
   return {
     ...proposal,
@@ -120,7 +120,7 @@ function withKnownValues(proposal: FileProposal, sheets: Sheets): FileProposal {
     secrets: proposal.secrets
       .filter(({ app, name }) => !isWithheld(app, name))
       .map((each) => ({ ...each, cause: sheets.get(each.app)?.reasons.get(`env/${each.name}`) })),
-    ownValues: withEnvValues(proposal, sheets),
+    envFiles: withEnvFileVariables(proposal, sheets),
   };
 }
 
@@ -203,11 +203,11 @@ export async function compareDraft(
       draft.apps.flatMap((sheet) => (sheet.key === key ? [[name, sheet] as const] : [])),
     ),
   );
-  const proposal = withKnownValues(compared.proposal, sheets);
+  const proposal = withKnownVariables(compared.proposal, sheets);
   return {
     ...common,
     refusals: [...refusals, ...refuseLostVolumes(compared.proposal, sheets)],
-    proposal: { ...proposal, ownValues: await withProblems(folders, source.folder, proposal.ownValues) },
+    proposal: { ...proposal, envFiles: await withProblems(folders, source.folder, proposal.envFiles) },
     fromProcfile: await readWarnings(folders, compared),
     compared,
     sheets,

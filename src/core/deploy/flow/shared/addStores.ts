@@ -39,8 +39,8 @@ async function addDatabases(
   const plan = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
     databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
   );
-  const further = plan.further.filter(({ hasOwnValue }) => !hasOwnValue);
-  const wanted = [plan, ...further].filter(({ existing }) => existing !== 'attached');
+  const additional = plan.additional.filter(({ hasOwnVariable }) => !hasOwnVariable);
+  const wanted = [plan, ...additional].filter(({ existing }) => existing !== 'attached');
   if (wanted.length > 0) {
     await questions.confirmDatabases(owner, plan, wanted);
     await display.step(`Adding a database to ${app}`, (context) =>
@@ -55,14 +55,14 @@ async function addDatabases(
 
 async function addRedis({ display, questions, redis }: Flow, owner: Owner): Promise<void> {
   const { cluster, app, approver } = owner;
-  const { existing, hasOwnValue } = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
+  const { existing, hasOwnVariable } = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
     redis.plan(cluster.id, app, signal),
   );
   const inherit = existing === 'kept';
   if (inherit) await questions.confirmKeptRedis(owner);
   // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
   await display.step(`Adding Redis to ${app}`, (context) =>
-    redis.add(cluster.id, app, { ...context, approver }, { inherit, replace: hasOwnValue }),
+    redis.add(cluster.id, app, { ...context, approver }, { inherit, replace: hasOwnVariable }),
   );
 }
 

@@ -192,7 +192,7 @@ export const majorOf = (code: Code, name: string): number =>
   Number(/^[\s^~=>v]*(\d+)/.exec(findPackage(code, name, true)?.range ?? '')?.[1]);
 
 /** Says so if the project asks for a newer major version of the package than `newest`. */
-export function doubtVersion(code: Code, name: string, newest: number): string | undefined {
+export function caveatOfVersion(code: Code, name: string, newest: number): string | undefined {
   const major = majorOf(code, name);
   return major > newest ? `${name} ${major} is newer than the versions that the extension knows` : undefined;
 }

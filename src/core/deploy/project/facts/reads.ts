@@ -1,5 +1,5 @@
 /** The environment variables that code reads. */
-import { isPublicName } from '../../../model/apps/buildValues';
+import { isPublicName } from '../../../model/apps/buildVariables';
 import { CONFIGURATION, type Code } from './code';
 import { findConnectionReads, findSessionKeys } from './connectionReads';
 import { findHelperReads, findLaterDefaults } from './indirectReads';
@@ -39,7 +39,7 @@ const TRIMMED = String.raw`(?: as [\w |]{1,30}\)?)?(?:\?\.(?:trim|replace|split)
 const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow)?(?:<[^()\n]{1,80}>)?)[[(]\s{0,40}["']`;
 const DEFAULT = String.raw`(["'],\s{0,40}(?![\s)])|["']\) ?\{ ?|(?:["'],?\s{0,40}[\])])?${TRIMMED}\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60])?`;
 const IN_OTHERS = new RegExp(String.raw`(?:(?<!meta\.)\benv\.|${READER})${NAME}(?:${DEFAULT})?`, 'g');
-const IN_PAGES = new RegExp(String.raw`\bmeta(?: as any\))?\??\.env\??\.${NAME}(?:${DEFAULT})?`, 'g');
+const IN_FRONT_END = new RegExp(String.raw`\bmeta(?: as any\))?\??\.env\??\.${NAME}(?:${DEFAULT})?`, 'g');
 const IN_LOWERCASE = new RegExp(String.raw`\bprocess\.env\.(?!npm_)([a-z]\w{2,80})\b(?!\()(?:${DEFAULT})?`, 'g');
 /** The same for the fields in `const { A, B = 'b' } = process.env`, and for a default of zod or Joi. */
 const UNPACKED = /\{[^{}]{1,2000}\} ?= ?process\.env\b(?![.[])/g;
@@ -134,7 +134,7 @@ function inFile(source: string, text: string): Read[] {
     ...withDefaults(IN_OTHERS),
     ...withDefaults(IN_LOWERCASE),
     // The other names there, such as MODE, are Vite's own.
-    ...withDefaults(IN_PAGES).filter(({ name }) => isPublicName(name)),
+    ...withDefaults(IN_FRONT_END).filter(({ name }) => isPublicName(name)),
     ...withDefaults(IN_UNPACKED, text.match(UNPACKED)?.join() ?? ''),
   ];
 }

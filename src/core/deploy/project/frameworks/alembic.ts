@@ -13,7 +13,7 @@ export const alembic: Framework = {
       root: code.root,
       files: ['alembic.ini'],
       tool: { python: 'alembic' },
-      doubt:
+      caveat:
         (findPackage(code, 'alembic') === undefined && 'the project does not list Alembic for production') ||
         (findText(code, /\/env\.py$/, setsAddress).length === 0 &&
           "its env.py does not take the database's address from the app"),

@@ -42,7 +42,7 @@ export const celery: Framework = {
       root,
       files: [file],
       tool: { python: 'celery' },
-      doubt: found === undefined && `${path.posix.basename(file)} makes the Celery object only in a function`,
+      caveat: found === undefined && `${path.posix.basename(file)} makes the Celery object only in a function`,
     };
   },
 };

@@ -28,7 +28,7 @@ export const drizzle: Framework = {
       files: [config, hasMigrations ? out : inRoot('schema', config)],
       root,
       tool: { npm: 'drizzle-kit' },
-      doubt:
+      caveat:
         /^\D*0\.(?:1?\d|20)\./.test(findPackage(code, 'drizzle-kit', true)?.range ?? '') &&
         'drizzle-kit has this command only from version 0.21',
     };

@@ -39,7 +39,7 @@ export interface Command {
   /** The package that has its program. */
   readonly tool?: { readonly npm: string } | { readonly python: string };
   /** Why it may not work, even with all of that. */
-  readonly doubt?: string | false;
+  readonly caveat?: string | false;
 }
 
 export interface BuildWithoutPages {
@@ -78,8 +78,8 @@ export interface Knowledge {
   /** The data store that it is set up for. */
   readonly store: Sign & { readonly kind: 'postgres' | 'sqlite' | 'other' };
   /** Set if the app gets a database. */
-  readonly databaseValues: Readonly<Record<string, string>>;
-  readonly furtherDatabases: readonly string[];
+  readonly databaseVariables: Readonly<Record<string, string>>;
+  readonly additionalDatabases: readonly string[];
   readonly migration: Command;
   /** The files that describe the tables. */
   readonly schemaFiles: readonly string[];

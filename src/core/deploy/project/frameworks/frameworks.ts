@@ -1,4 +1,4 @@
-import { findPackage, type Code, doubtVersion } from '../facts/code';
+import { findPackage, type Code, caveatOfVersion } from '../facts/code';
 import { isPlainPath } from '../facts/project';
 import { alembic } from './alembic';
 import { angular } from './angular';
@@ -94,14 +94,14 @@ export function recognize(code: Code, dockerfile = '') {
   });
   return <Key extends keyof Knowledge>(
     key: Key,
-  ): { value: Knowledge[Key]; source: string; doubt: string | undefined }[] =>
+  ): { value: Knowledge[Key]; source: string; caveat: string | undefined }[] =>
     found.flatMap(({ framework, code: own }) => {
       const field: unknown = framework[key];
       const value = (typeof field === 'function' ? (field as (code: unknown) => unknown)(own) : field) as
         Knowledge[Key] | undefined;
       return value === undefined
         ? []
-        : { value, source: own.source, doubt: framework.newest && doubtVersion(code, ...framework.newest) };
+        : { value, source: own.source, caveat: framework.newest && caveatOfVersion(code, ...framework.newest) };
     });
 }
 

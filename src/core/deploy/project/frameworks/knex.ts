@@ -11,6 +11,6 @@ export const knex: Framework = {
     root,
     files: [source.slice(root.length)],
     tool: { npm: 'knex' },
-    doubt: unread.length === 0 && !files.some((file) => MIGRATION.test(file)) && 'no migration was found',
+    caveat: unread.length === 0 && !files.some((file) => MIGRATION.test(file)) && 'no migration was found',
   }),
 };

@@ -15,7 +15,7 @@ function findWorker(code: Found): Command | undefined {
   return {
     command: 'php artisan queue:work',
     files: ['artisan'],
-    doubt:
+    caveat:
       defaultDriver(code, 'QUEUE_CONNECTION', 'sync') === 'sync' &&
       'the app queues jobs only if QUEUE_CONNECTION names a queue',
   };
@@ -49,7 +49,7 @@ export const laravel: Framework = {
     /pdo[_-]mysql|php[\d.]*-mysql|^FROM php:/im.test(dockerfile) && !dockerfile.includes('pgsql')
       ? { kind: 'other', sign: 'an image without the extension pdo_pgsql', source: 'Dockerfile' }
       : { kind: 'postgres', sign: 'Laravel', source },
-  databaseValues: { DB_CONNECTION: 'pgsql' },
+  databaseVariables: { DB_CONNECTION: 'pgsql' },
   migration: { command: 'php artisan migrate --force', files: ['artisan'] },
   worker: findWorker,
   uploads: { sign: "Laravel's storage", source: 'artisan', path: 'storage/app' },

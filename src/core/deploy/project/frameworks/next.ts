@@ -13,7 +13,7 @@ function isAtLeast(code: Code, wantedMajor: number, wantedMinor: number): boolea
 
 const hasModes = (code: Code): boolean => isAtLeast(code, 14, 2);
 /** Since version 15.3, the public variables are put in by a mode of their own. */
-const hasModeForValues = (code: Code): boolean => isAtLeast(code, 15, 3);
+const hasModeForVariables = (code: Code): boolean => isAtLeast(code, 15, 3);
 
 function buildWithoutPages(code: Code): BuildWithoutPages {
   const { build: script = '', postbuild, 'heroku-postbuild': ofHeroku } = code.scripts;
@@ -29,7 +29,7 @@ function buildWithoutPages(code: Code): BuildWithoutPages {
       const separator = build.startsWith('npm ') ? ' --' : '';
       return [
         takesOption ? `${build}${separator} ${MODE} compile` : `${build} || ${direct} compile`,
-        hasModeForValues(code)
+        hasModeForVariables(code)
           ? `${direct} generate-env`
           : `${direct} generate-env || echo "Only Next.js 15.3 and later need this."`,
       ];

@@ -1,4 +1,4 @@
-import { isSecretName } from '../../../model/apps/buildValues';
+import { isSecretName } from '../../../model/apps/buildVariables';
 import type { Code } from '../facts/code';
 import { type Read, findReads } from '../facts/reads';
 import type { Framework } from './framework';

@@ -9,7 +9,7 @@ export const payload: Framework = {
     command: 'npx payload migrate',
     files: ['src/payload.config.ts'],
     tool: { npm: 'payload' },
-    doubt: !files.includes('src/migrations') && 'the project has no migrations. Run "payload migrate:create" first',
+    caveat: !files.includes('src/migrations') && 'the project has no migrations. Run "payload migrate:create" first',
   }),
   uploads: (code) => ({
     sign: "Payload's uploads",

@@ -1,4 +1,4 @@
-import { findText, type Code, doubtVersion, findPackage } from '../facts/code';
+import { findText, type Code, caveatOfVersion, findPackage } from '../facts/code';
 import type { Found, Framework } from './framework';
 
 const SCHEMA = /\.prisma$/;
@@ -23,8 +23,8 @@ function locate({ source, root: folder, files }: Found) {
 }
 
 /** Version 8 has renamed all commands. */
-const doubtOf = (code: Code): string | undefined =>
-  doubtVersion(code, 'prisma', 7) ??
+const caveatOf = (code: Code): string | undefined =>
+  caveatOfVersion(code, 'prisma', 7) ??
   (findPackage(code, '@prisma/orm-postgres', true) && 'prisma 8 is newer than the versions that the extension knows');
 
 /** A written Dockerfile installs the app's packages and those of its siblings in a workspace, but not those of a subfolder. */
@@ -46,8 +46,8 @@ export const prisma: Framework = {
   migration(code) {
     const { root, option, migrations, needed } = locate(code);
     const common = { root, files: needed, tool: { npm: 'prisma' } };
-    const doubt = doubtOf(code);
-    if (doubt !== undefined) return { ...common, command: 'npx prisma db migrate', doubt };
+    const caveat = caveatOf(code);
+    if (caveat !== undefined) return { ...common, command: 'npx prisma db migrate', caveat };
     return migrations.length > 0
       ? { ...common, command: `npx prisma migrate deploy${option}` }
       : { ...common, command: `npx prisma db push${option}` };
@@ -58,7 +58,7 @@ export const prisma: Framework = {
     if (!hasTool || !isInstalled(`${root}package.json`)) return undefined;
     const run = root === '' ? 'RUN' : `RUN cd ${root} &&`;
     const before =
-      doubtOf(code) === undefined
+      caveatOf(code) === undefined
         ? [`${run} npx prisma generate${option}`]
         : [
             "# If Prisma's generated files are not in the folder, turn the next line on.",

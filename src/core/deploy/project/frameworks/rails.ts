@@ -1,11 +1,11 @@
-import { furtherNamesProblem } from '../../../model/data/databaseNames';
+import { additionalNamesProblem } from '../../../model/data/databaseNames';
 import { findPackage, findText } from '../facts/code';
 import type { Found, Framework } from './framework';
 
 const PRODUCTION = /^config\/environments\/production\.rb$/;
 
 /** The file is a template, so a YAML parser would refuse it. */
-function findFurtherNames({ texts }: Found): string[] {
+function findAdditionalNames({ texts }: Found): string[] {
   const production = texts
     .get('config/database.yml')
     ?.split(/^(?=\w)/m)
@@ -18,7 +18,7 @@ function findFurtherNames({ texts }: Found): string[] {
   const names = entries
     .filter((entry) => !/^primary:|^ +(?:replica: true|adapter: (?!postg)|url:)/m.test(entry) && !isSame(entry))
     .map((entry) => entry.replace(/:.*/s, ''));
-  return furtherNamesProblem(names) === undefined ? names : [];
+  return additionalNamesProblem(names) === undefined ? names : [];
 }
 
 export const rails: Framework = {
@@ -30,7 +30,7 @@ export const rails: Framework = {
     findText(code, /^config\/.*\.rb$/, /Rails\.application\.credentials/).length > 0
       ? ['RAILS_MASTER_KEY']
       : [],
-  furtherDatabases: findFurtherNames,
+  additionalDatabases: findAdditionalNames,
   migration: { command: 'bin/rails db:prepare', files: ['bin/rails'] },
   worker(code) {
     if (findPackage(code, 'sidekiq') !== undefined) return { command: 'bundle exec sidekiq', files: ['Gemfile'] };

@@ -8,6 +8,6 @@ export const strapi: Framework = {
     API_TOKEN_SALT: KEY,
     TRANSFER_TOKEN_SALT: KEY,
   },
-  databaseValues: { DATABASE_CLIENT: 'postgres' },
+  databaseVariables: { DATABASE_CLIENT: 'postgres' },
   uploads: ({ source, root }) => ({ sign: "Strapi's media library", source, path: `${root}public/uploads` }),
 };

@@ -1,4 +1,4 @@
-import { ALL_PUBLIC } from '../../../model/apps/buildValues';
+import { ALL_PUBLIC } from '../../../model/apps/buildVariables';
 import { findText } from '../facts/code';
 import { optionOf, packagesOf } from '../facts/manifest';
 import { configOf } from '../facts/node';

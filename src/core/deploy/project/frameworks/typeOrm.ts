@@ -12,7 +12,8 @@ export const typeOrm: Framework = {
       command: `npm run ${script}`,
       files: ['package.json', ...files.filter((file) => runsSource && ['src', 'tsconfig.json'].includes(file))],
       tool: { npm: runsSource ? 'typescript' : 'typeorm' },
-      doubt: /env-cmd|dotenv |--env-file/.test(`${line} ${scripts['typeorm'] ?? ''}`) && 'the script reads a .env file',
+      caveat:
+        /env-cmd|dotenv |--env-file/.test(`${line} ${scripts['typeorm'] ?? ''}`) && 'the script reads a .env file',
     };
   },
 };

@@ -1,7 +1,7 @@
 /** Swarm's rolling updates, with processes that take time to start and to stop, and hold database connections meanwhile. */
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
-import { SPARE_CONNECTIONS, SPARE_PREFIX } from '../../../../../src/agent/apps/values/spareLogin';
+import { SPARE_CONNECTIONS, SPARE_PREFIX } from '../../../../../src/agent/apps/variables/spareLogin';
 import { LABEL } from '../../../../../src/agent/docker/containers';
 import { transport } from '../../../../../src/agent/system/http';
 import { repeat } from '../../../../../src/agent/system/timing';

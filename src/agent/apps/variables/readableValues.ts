@@ -1,5 +1,5 @@
 /** What is not hidden in an app's output, because it is no secret and hiding it would make a log unreadable. */
-import type { NamedValue } from '../../../core/hiding/hideValues';
+import type { EnvVariable } from '../../../core/hiding/hideValues';
 import { withoutSecretWords } from '../../../core/hiding/ordinaryWords';
 import { showsSecret } from '../../../core/hiding/showsSecret';
 import { fieldId, ifSaved } from '../../../core/model/apps/appFile';
@@ -13,7 +13,7 @@ export interface Hiding {
 }
 
 /** Leaves out each value that is the text of its line in the release's deis.jsonc. A line with a reference differs from its value. */
-export const withoutPlainValues = (values: readonly NamedValue[], { build }: ReleaseData): Hiding['values'] =>
+export const withoutPlainValues = (values: readonly EnvVariable[], { build }: ReleaseData): Hiding['values'] =>
   values.flatMap(([name, value]) =>
     ifSaved(build?.record)?.fields[fieldId('value', name)] === value && !showsSecret([name, value])
       ? []
@@ -29,7 +29,7 @@ function namesOfDatabase(url: string): string[] {
 export function hidingOf(
   app: Linked & { readonly name: string },
   data: ReleaseData,
-  all: readonly NamedValue[],
+  all: readonly EnvVariable[],
 ): Hiding {
   const values = withoutPlainValues(all, data);
   const isSecret = (text: string): boolean => values.some((each) => each[1] === text && showsSecret(each));

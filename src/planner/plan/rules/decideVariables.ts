@@ -1,6 +1,6 @@
 /** Decides where each environment variable of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
 import { escapeReferences, referenceTo as refer } from '../../../core/deploy/file/references';
-import { isPublicName, isSecretName, withoutPublicPrefix } from '../../../core/model/apps/buildValues';
+import { isPublicName, isSecretName, withoutPublicPrefix } from '../../../core/model/apps/buildVariables';
 import { checkConfigKey } from '../../../core/model/nameRules';
 import { findHost, hostIn, isLocal } from '../../../core/deploy/env/hosts';
 import { guardsLogin } from '../../../core/deploy/env/nameWords';
@@ -8,7 +8,7 @@ import { namesDebugMode } from '../../../core/deploy/env/ownRules';
 import { KEY, type Secret } from '../../../core/deploy/project/frameworks/framework';
 import { findAddress, findReference, followService } from './addresses';
 import { findAppendedPaths } from './apiCalls';
-import { findDatabaseValue, pointUrl } from './databaseValues';
+import { findDatabaseValue, pointUrl } from './databaseVariables';
 import { isLoginOption, isSigningKey, looksSecret } from './secretNames';
 import {
   findAddressInOneApp,
@@ -17,11 +17,11 @@ import {
   findFrontEndAddress,
   isForApi,
   namesApi,
-} from './siteValues';
+} from './siteVariables';
 import { isStatic } from './staticPages';
-import { filled, ownValueOf, type Surroundings, type Value } from './value';
-import { isPlaceholder, isRemote, OF_ANOTHER } from './valueSigns';
-import type { QUESTIONS, UNSET } from './valueWords';
+import { filled, envFileValueOf, type Surroundings, type ExaminedVariable } from './examinedVariable';
+import { isPlaceholder, isRemote, OF_ANOTHER } from './variableSigns';
+import type { QUESTIONS, UNSET } from './variableWords';
 import type { Question } from '../../../core/deploy/drafts/planner';
 
 /** With none of these, the draft passes over the variable in silence. */
@@ -42,7 +42,7 @@ export interface Outcome {
 }
 
 /** Undefined: the rule does not apply. */
-type Rule = (value: Value, around: Surroundings) => Outcome | undefined;
+type Rule = (value: ExaminedVariable, around: Surroundings) => Outcome | undefined;
 
 /** The first that applies decides. */
 const RULES: readonly Rule[] = [
@@ -93,29 +93,29 @@ const set = (value: string | Secret): Outcome => ({ set: value });
 
 const madeUp = (value: string): Outcome => ({ set: value, isMadeUp: true });
 
-const askIfRequired = ({ isRequired }: Value, unset?: Outcome['unset']): Outcome =>
+const askIfRequired = ({ isRequired }: ExaminedVariable, unset?: Outcome['unset']): Outcome =>
   isRequired === true ? { ask: 'noValue' } : { unset };
 
 /** The best text that a file has for the variable, as the cluster needs it. Undefined: it points to something that the cluster lacks. */
-const textInCluster = (value: Value, around: Surroundings): string | undefined =>
+const textInCluster = (value: ExaminedVariable, around: Surroundings): string | undefined =>
   followService(
     value.name,
-    escapeReferences(value.written ?? filled(value.example) ?? ownValueOf(value) ?? ''),
+    escapeReferences(value.written ?? filled(value.example) ?? envFileValueOf(value) ?? ''),
     around,
   );
 
 /** It has the name of a secret, or is the address of a server outside with a password in it. */
-function isSecret({ name, sample, written }: Value, { hosts }: Surroundings): boolean {
+function isSecret({ name, sample, written }: ExaminedVariable, { hosts }: Surroundings): boolean {
   const hasLogin = /:\/\/[^/:]*:[^/@]+@/.test(sample) && isRemote(name, written, hosts);
   return hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample));
 }
 
-function dropInvalidName({ name }: Value): Outcome | undefined {
+function dropInvalidName({ name }: ExaminedVariable): Outcome | undefined {
   return checkConfigKey(name, NAME_LENGTH) === undefined ? undefined : { unset: 'invalidName' };
 }
 
 /** The app would keep its data in a file, beside the empty database that it gets. */
-function replaceSqliteUrl(value: Value, around: Surroundings): Outcome | undefined {
+function replaceSqliteUrl(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name, written = '' } = value;
   const isSqlite = /^(?:sqlite3?(?:\+\w+)?:|file:.*\.(?:db|sqlite3?)\b)/.test(written) && !OF_ANOTHER.test(name);
   if (!isSqlite || !around.stores.includes('database') || isPublicName(name)) return undefined;
@@ -134,24 +134,24 @@ function replaceSqliteUrl(value: Value, around: Surroundings): Outcome | undefin
   };
 }
 
-function pointToDatabase(value: Value, around: Surroundings): Outcome | undefined {
+function pointToDatabase(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const text = findDatabaseValue(value, around);
   return text === undefined ? undefined : set(text);
 }
 
 /** A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs. */
-function leaveToCluster(value: Value, around: Surroundings): Outcome | undefined {
+function leaveToCluster(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   if (!around.provided.includes(value.name)) return undefined;
   return findReference(value, around)?.text.includes('+') === true ? undefined : {};
 }
 
-function pointToStore(value: Value, around: Surroundings): Outcome | undefined {
+function pointToStore(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const reference = findReference(value, around);
   return reference && set(reference.text);
 }
 
 /** The app would go on without the database that it gets. Only Django's word for PostgreSQL is known. */
-function choosePostgres(value: Value, { stores }: Surroundings): Outcome | undefined {
+function choosePostgres(value: ExaminedVariable, { stores }: Surroundings): Outcome | undefined {
   const { name, written, example, fallback, sample } = value;
   // A variable in .env does not count unless it is sent.
   if (!stores.includes('database') || NAMES_STORE.database.test(written ?? example ?? '')) return undefined;
@@ -162,12 +162,12 @@ function choosePostgres(value: Value, { stores }: Surroundings): Outcome | undef
 }
 
 /** The port of the developer's computer would take the place of the image's own. */
-function leavePortToImage({ name, value, own }: Value): Outcome | undefined {
+function leavePortToImage({ name, value, own }: ExaminedVariable): Outcome | undefined {
   return name === 'PORT' && value === undefined ? { unset: own && 'forDevelopment' } : undefined;
 }
 
 /** Without it, the server would listen on a random port. */
-function fillInPort(value: Value, { port, variables, site, app }: Surroundings): Outcome | undefined {
+function fillInPort(value: ExaminedVariable, { port, variables, site, app }: Surroundings): Outcome | undefined {
   const { name, isRead, lacksDefault, fallback } = value;
   if (!/^(?:APP|API|SERVER|BACKEND|HTTP|WEB|LISTEN)_(?:CONTAINER_)?PORT$/.test(name) || port === undefined)
     return undefined;
@@ -179,13 +179,13 @@ function fillInPort(value: Value, { port, variables, site, app }: Surroundings):
 const isForProduction = (written: string | undefined): boolean =>
   written !== undefined && !FOR_DEVELOPMENT.test(written);
 
-function switchToProduction({ meaning, written }: Value): Outcome | undefined {
+function switchToProduction({ meaning, written }: ExaminedVariable): Outcome | undefined {
   if (typeof meaning !== 'object' || !('switchTo' in meaning) || isForProduction(written)) return undefined;
   return madeUp(meaning.switchTo);
 }
 
 /** Some code takes any text for true, even "False" or "0". So the switch stays unset or empty, unless the code is known to need a word. */
-function turnDebugOff(value: Value): Outcome | undefined {
+function turnDebugOff(value: ExaminedVariable): Outcome | undefined {
   const { name, offWord, needsWord, isRead, isRequired, fallback, sample, written } = value;
   if (!namesDebugMode(name) || isForProduction(written)) return undefined;
   const isOfFramework = /^(?:DJANGO_|FLASK_)?DEBUG$/.test(name);
@@ -203,14 +203,14 @@ function turnDebugOff(value: Value): Outcome | undefined {
 }
 
 /** The example counts too, because the user may choose it. */
-function replaceUnfitChoice({ meaning, written, example }: Value): Outcome | undefined {
+function replaceUnfitChoice({ meaning, written, example }: ExaminedVariable): Outcome | undefined {
   if (typeof meaning !== 'object' || !('unfit' in meaning)) return undefined;
   const choices = written === undefined ? [meaning.fallback, example] : [written];
   return choices.includes(meaning.unfit) ? madeUp(meaning.fit) : undefined;
 }
 
 /** The files name a host outside for the API that the plan deploys. It may belong to a stranger by now. */
-function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefined {
+function replaceFormerApi(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name, written } = value;
   if (written === undefined || !isRemote(name, written, around.hosts)) return undefined;
   const unwritten = { ...value, written: undefined };
@@ -231,7 +231,7 @@ function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefin
 }
 
 /** Whatever its name is, the API has a route for each path that the front end appends to it. */
-function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefined {
+function pointToApiByCalls(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { site, app, needs } = around;
   if (site?.frontEnd !== app || site.answers === undefined || !/^\w+$/.test(value.name)) return undefined;
   const paths = findAppendedPaths(value.name, needs.pageTexts);
@@ -239,7 +239,7 @@ function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefi
   return address === undefined ? undefined : { ...madeUp(address), isApi: true };
 }
 
-function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
+function pointToApi(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { site, app } = around;
   if (site?.frontEnd !== app || !isForApi(value, site, around)) return undefined;
   const address = findApiAddress(value, site, around);
@@ -248,7 +248,7 @@ function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
   return value.sample === '' && value.fallback === '' ? undefined : { ask: 'apiAddress' };
 }
 
-function pointToFrontEnd(value: Value, around: Surroundings): Outcome | undefined {
+function pointToFrontEnd(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { site, app } = around;
   if (site?.api !== app) return undefined;
   const origin = findFrontEndAddress(value, site);
@@ -258,13 +258,16 @@ function pointToFrontEnd(value: Value, around: Surroundings): Outcome | undefine
 }
 
 /** What the front end gets if the plan sets nothing. */
-function textInFrontEnd({ name, written, own, fallback }: Value, { builtIn, needs }: Surroundings): string | undefined {
+function textInFrontEnd(
+  { name, written, own, fallback }: ExaminedVariable,
+  { builtIn, needs }: Surroundings,
+): string | undefined {
   const inDockerfile = new RegExp(String.raw`\s${name}=["']?([^\s"'$]+)`).exec(needs.image.text)?.[1];
   return written ?? inDockerfile ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
 }
 
 /** For the only app of a folder. Static front ends are not their own API, even if they have its port. */
-function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undefined {
+function findApiOfSingleApp(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name, lacksDefault } = value;
   if (!isPublicName(name) || !namesApi(name) || around.internalHosts.length > 0) return undefined;
   const text = textInFrontEnd(value, around);
@@ -278,63 +281,63 @@ function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undef
 }
 
 /** In a page, localhost is the visitor's computer. */
-function replaceLocalhostInFrontEnd(value: Value, around: Surroundings): Outcome | undefined {
+function replaceLocalhostInFrontEnd(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name } = value;
-  const buildsPages = /\b(?:node|npm|pnpm|yarn|bun)\b/.test(around.needs.image.text);
-  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInFrontEnd(value, around) ?? '')))
+  const buildsFrontEnd = /\b(?:node|npm|pnpm|yarn|bun)\b/.test(around.needs.image.text);
+  if (!isPublicName(name) || !buildsFrontEnd || !isLocal(hostIn(name, textInFrontEnd(value, around) ?? '')))
     return undefined;
   const isOwnAddress = /^(?:APP|SITE|FRONTEND|CLIENT)_URL$/.test(withoutPublicPrefix(name));
   return isOwnAddress ? set(refer(around.app, 'url')) : { ask: 'localhost' };
 }
 
 /** The build takes it from `.env` by itself. */
-function leaveToBuild(value: Value, around: Surroundings): Outcome | undefined {
+function leaveToBuild(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name, own } = value;
   if (!around.builtIn.has(name) || filled(own?.value) === undefined || filled(value.value) !== undefined)
     return undefined;
   return {};
 }
 
-function fillInAddress(value: Value, around: Surroundings): Outcome | undefined {
+function fillInAddress(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const address = findAddress(value, around);
   return address === undefined ? undefined : set(address);
 }
 
 /** Only the app has to know such a secret, so any random one will do. */
-function generateAppSecret({ meaning }: Value): Outcome | undefined {
+function generateAppSecret({ meaning }: ExaminedVariable): Outcome | undefined {
   return typeof meaning === 'object' && 'bytes' in meaning ? set(meaning) : undefined;
 }
 
-function generateSigningKey({ name, isSessionKey }: Value): Outcome | undefined {
+function generateSigningKey({ name, isSessionKey }: ExaminedVariable): Outcome | undefined {
   return isSessionKey === true || isSigningKey(name) ? set(KEY) : undefined;
 }
 
 /** A secret in the repository is not secret, so the plan never sets it. */
-function askInsteadOfSecretInRepository(value: Value, around: Surroundings): Outcome | undefined {
+function askInsteadOfSecretInRepository(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   if (!isSecret(value, around)) return undefined;
   const { written, fallback = '', example = '', isRequired, shape } = value;
   // Unlike an example, the code's own default would go live, even if it is `changeme`.
   if (!/^(?:None)?$/.test(fallback)) return { ask: 'defaultInCode' };
   if (written !== undefined) return { ask: 'inRepository' };
   const hasExample = isRequired !== false && !isPlaceholder(example);
-  const isTakenByCompose = filled(shape) !== undefined && ownValueOf(value) !== undefined;
+  const isTakenByCompose = filled(shape) !== undefined && envFileValueOf(value) !== undefined;
   return hasExample || isTakenByCompose ? { ask: 'noValue' } : undefined;
 }
 
-function dropUnreachable(value: Value, around: Surroundings): Outcome | undefined {
+function dropUnreachable(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   return textInCluster(value, around) === undefined ? askIfRequired(value, 'unreachable') : undefined;
 }
 
-function setSharedValue(value: Value, around: Surroundings): Outcome | undefined {
+function setSharedValue(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   return value.written === undefined ? undefined : { set: textInCluster(value, around) ?? '', isAsWritten: true };
 }
 
-function leaveEmptyValueAlone({ value }: Value): Outcome | undefined {
+function leaveEmptyValueAlone({ value }: ExaminedVariable): Outcome | undefined {
   return value === '' ? {} : undefined;
 }
 
 /** The code may have a default that the plan can't see, so each has a line of its own. */
-function nameSecretThatIsRead(value: Value, { needs }: Surroundings): Outcome | undefined {
+function nameSecretThatIsRead(value: ExaminedVariable, { needs }: Surroundings): Outcome | undefined {
   const { name, isRead, isRequired, fallback = '', sample } = value;
   if (isRead !== true || !looksSecret(name) || /^(?:true|false)$/i.test(sample) || OF_RUNTIME.test(name))
     return undefined;
@@ -343,7 +346,14 @@ function nameSecretThatIsRead(value: Value, { needs }: Surroundings): Outcome | 
   return { ask: guardsLogin(name) ? 'noValue' : 'optionalSecret' };
 }
 
-function completeLoginOption({ name, isRead, lacksDefault, fallback, example, source }: Value): Outcome | undefined {
+function completeLoginOption({
+  name,
+  isRead,
+  lacksDefault,
+  fallback,
+  example,
+  source,
+}: ExaminedVariable): Outcome | undefined {
   if (!isLoginOption(name) || isRead !== true || lacksDefault === false || fallback !== undefined) return undefined;
   const usable = /(?:COOKIE|NAME)$/.test(name) ? /^[\w.-]{1,50}$/ : /^(?:\d[\w ]{0,20}|HS\d+)$/;
   if (example !== undefined && usable.test(example)) return set(example);
@@ -352,16 +362,16 @@ function completeLoginOption({ name, isRead, lacksDefault, fallback, example, so
 }
 
 /** A placeholder is no value, and neither is the example of a secret. */
-function listNameWithoutValue(value: Value, around: Surroundings): Outcome | undefined {
+function listNameWithoutValue(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const { name, example, lacksDefault } = value;
   const hasExample = filled(example) !== undefined && !isPlaceholder(textInCluster(value, around) ?? '');
   if (hasExample && !isSecret(value, around)) return undefined;
   const isExpected = example !== undefined || (lacksDefault === true && !OF_RUNTIME.test(name));
-  return askIfRequired(value, isExpected && ownValueOf(value) === undefined ? 'empty' : undefined);
+  return askIfRequired(value, isExpected && envFileValueOf(value) === undefined ? 'empty' : undefined);
 }
 
 /** An example is safe if it names another app or a store of the plan, or if it is required and names no server or person. */
-function setSafeExample(value: Value, around: Surroundings): Outcome | undefined {
+function setSafeExample(value: ExaminedVariable, around: Surroundings): Outcome | undefined {
   const text = textInCluster(value, around) ?? '';
   const namesApp = text !== value.example;
   const namesStore = around.stores.some((store) => NAMES_STORE[store].test(text));
@@ -370,11 +380,11 @@ function setSafeExample(value: Value, around: Surroundings): Outcome | undefined
 }
 
 /** Any other example is written for a developer's computer, or for its author's servers. */
-function offerExample(value: Value): Outcome {
+function offerExample(value: ExaminedVariable): Outcome {
   return { offer: value.example ?? '', ...askIfRequired(value) };
 }
 
-export function decide(value: Value, around: Surroundings): Outcome {
+export function decide(value: ExaminedVariable, around: Surroundings): Outcome {
   for (const rule of RULES) {
     const outcome = rule(value, around);
     // The app only compares it with what a visitor enters, and without it may let anyone in.

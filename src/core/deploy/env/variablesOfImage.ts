@@ -1,12 +1,12 @@
 /** Until version 0.9.0, a build got the .env files that git ignores. An app that still runs such an image must not lose their variables silently. */
 import path from 'node:path';
-import { isPublicName } from '../../model/apps/buildValues';
+import { isPublicName } from '../../model/apps/buildVariables';
 import { invalidInput } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { Deploy, EnvFileOffer } from '../../ports/apps';
 import { openImage } from '../dockerfile/inImage';
-import { ENV_FILES } from '../source/publicValues';
-import { readConfigFile, type ConfigLine, type ValueRules } from './configLines';
+import { ENV_FILES } from '../source/publicVariables';
+import { readConfigFile, type ConfigLine, type VariableRules } from './configLines';
 import { isDebugSwitch, pointsToThisComputer } from './ownRules';
 
 export interface BuildWithoutFiles {
@@ -32,7 +32,7 @@ const isOnlyLocal = (name: string, value: string): boolean =>
 /** What the app would lose. `running` are the names that its processes get from the cluster. */
 async function readOffer(
   { folders, changes }: Deploy,
-  rules: ValueRules,
+  rules: VariableRules,
   build: BuildWithoutFiles,
   running: readonly string[],
 ) {
@@ -71,9 +71,9 @@ async function readOffer(
 }
 
 /** Resolves with the variables to store with the release. @throws ClusterError invalidInput if they are still undecided */
-export async function keepValuesOfImage(
+export async function keepVariablesOfImage(
   deploy: Deploy,
-  rules: ValueRules,
+  rules: VariableRules,
   build: BuildWithoutFiles,
   running: readonly string[],
   warn: (text: string) => void,

@@ -1,7 +1,7 @@
 /** Why a line is only offered. */
 
 /** Why a command is only offered. */
-export type Doubt =
+export type Caveat =
   | { kind: 'ofFramework'; text: string }
   | { kind: 'notCopied'; file: string }
   | { kind: 'notInstalled'; tool: string }
@@ -22,10 +22,10 @@ export type Doubt =
   | { kind: 'mayDoMore'; service: string };
 
 /** Why the front end of a site sends no path to its API unasked. */
-export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathDoubt;
+export type PathCaveat = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathCaveat;
 
 /** Only the owner knows whether browsers need the API then. */
-export type OpenPathDoubt =
+export type OpenPathCaveat =
   'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded' | 'unread' | 'rendered' | 'unclearCalls';
 
 /** The words for each kind of finding. The compiler fails if a kind has none. */
@@ -33,7 +33,7 @@ type Wording<Found extends { readonly kind: string }, Text = string> = {
   readonly [Kind in Found['kind']]: (found: Found & { readonly kind: Kind }) => Text;
 };
 
-const DOUBTS: Wording<Doubt> = {
+const CAVEATS: Wording<Caveat> = {
   ofFramework: ({ text }) => text,
   notCopied: ({ file }) => `the Dockerfile does not copy ${file} into the image`,
   notInstalled: ({ tool }) => `the Dockerfile does not install ${tool} and npm in the image`,
@@ -55,10 +55,10 @@ const DOUBTS: Wording<Doubt> = {
   mayDoMore: ({ service }) => `the service ${service} may do more than migrate, and would run at every release`,
 };
 
-export const describeDoubt = (doubt: Doubt | undefined): string | undefined =>
-  doubt && (DOUBTS[doubt.kind] as (doubt: Doubt) => string)(doubt);
+export const describeCaveat = (caveat: Caveat | undefined): string | undefined =>
+  caveat && (CAVEATS[caveat.kind] as (caveat: Caveat) => string)(caveat);
 
-export const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
+export const PATH_CAVEATS: Readonly<Record<PathCaveat, string>> = {
   passedOn: "the front end's server already forwards those calls to the API, and a direct path would bypass its rules",
   failingProxy: "the front end's web server forwards calls to the API in a way that does not work in the cluster",
   leftOutProxy: "the project's own proxy is not deployed, so its rules no longer protect that API",

@@ -1,15 +1,15 @@
 import { joinNames } from '../../core/model/format';
-import { changeValues } from '../calls/changeValues';
+import { changeVariables } from '../calls/changeVariables';
 import { appCommand } from '../calls/frames';
 import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 
 /** Puts https:// into the app's values that name an address of the cluster which has a certificate. */
-export const updateValues = appCommand({ verb: 'update the variables of' }, async (found, call) => {
+export const updateVariables = appCommand({ verb: 'update the variables of' }, async (found, call) => {
   const { core, cluster, app } = found;
   const read = () =>
     withProgress(`Reading the variables of ${app}`, ({ signal }) =>
-      core.apps.https.findPlainValues(cluster.id, app, signal),
+      core.apps.https.findHttpVariables(cluster.id, app, signal),
     );
   const names = Object.keys(await read());
   if (names.length === 0) {
@@ -20,5 +20,5 @@ export const updateValues = appCommand({ verb: 'update the variables of' }, asyn
   if (call.by === 'user' && !(await confirm(`Update the variables of ${app}?`, detail, 'Update Variables')))
     return undefined;
   // They are read again, because the dialog may have been open for long.
-  return await changeValues(call, found, await read(), { isAddressUpdate: true });
+  return await changeVariables(call, found, await read(), { isAddressUpdate: true });
 });

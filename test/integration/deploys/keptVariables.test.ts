@@ -17,16 +17,16 @@ import { fileWith, LIVE, MAIN, SANDBOX, staging } from './staging';
 
 const V2 = 'https://pay.example/v2';
 const GENERATE = { generate: true };
-const withValues = (env: object): object => ({ ...MAIN, env });
+const withVariables = (env: object): object => ({ ...MAIN, env });
 const firstButton: User = ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined);
 
 for (const by of ['push', 'apiCaller'] as const)
   describe(`A deploy by a ${by}`, () => {
     it('keeps a value that was set, changed or removed, and names it', async (t) => {
-      const { computer, release } = await staging(t, withValues({ PAY_URL: LIVE, HOOK: 'a', MODE: 'a' }));
+      const { computer, release } = await staging(t, withVariables({ PAY_URL: LIVE, HOOK: 'a', MODE: 'a' }));
       await computer.setConfig('staging', { PAY_URL: SANDBOX, SEND_MAIL: 'false', HOOK: null });
 
-      const said = await release(by, withValues({ PAY_URL: V2, SEND_MAIL: 'true', HOOK: 'b', MODE: 'b' }));
+      const said = await release(by, withVariables({ PAY_URL: V2, SEND_MAIL: 'true', HOOK: 'b', MODE: 'b' }));
 
       assert.deepEqual(await computer.readConfig('staging'), { PAY_URL: SANDBOX, SEND_MAIL: 'false', MODE: 'b' });
       assert.match(said, /not applied.*PAY_URL, SEND_MAIL, HOOK.*Set App Configuration/);
@@ -69,14 +69,14 @@ describe('A value of the file', () => {
   it('follows its line again once the app and the file agree', async (t) => {
     const { computer, release, value } = await staging(t);
     await computer.setConfig('staging', { PAY_URL: SANDBOX });
-    await release('push', withValues({ PAY_URL: V2 }));
+    await release('push', withVariables({ PAY_URL: V2 }));
     // The earlier text of the line is her choice too.
     await computer.setConfig('staging', { PAY_URL: LIVE });
-    await release('push', withValues({ PAY_URL: 'three' }));
+    await release('push', withVariables({ PAY_URL: 'three' }));
     assert.equal(await value(), LIVE);
 
     await computer.setConfig('staging', { PAY_URL: 'three' });
-    assert.doesNotMatch(await release('push', withValues({ PAY_URL: 'four' })), /not applied/);
+    assert.doesNotMatch(await release('push', withVariables({ PAY_URL: 'four' })), /not applied/);
     assert.equal(await value(), 'four');
   });
 
@@ -95,8 +95,8 @@ describe('A value of the file', () => {
   it('is kept by the first button, which applies the other edits, and is asked about once', async (t) => {
     const { computer, release, value } = await staging(t);
     await computer.setConfig('staging', { PAY_URL: SANDBOX });
-    await release('push', withValues({ PAY_URL: V2 }));
-    computer.write(fileWith(withValues({ PAY_URL: V2, MODE: 'new' })));
+    await release('push', withVariables({ PAY_URL: V2 }));
+    computer.write(fileWith(withVariables({ PAY_URL: V2, MODE: 'new' })));
 
     assert.match(textOf(await computer.deployFromRow('staging', firstButton), 'dialog'), /PAY_URL.*its override/);
     assert.deepEqual([await value(), await value('MODE')], [SANDBOX, 'new']);
@@ -114,11 +114,11 @@ describe('A value of the file', () => {
     await computer.setConfig('staging', { PAY_URL: SANDBOX });
     const ofUser = versionNow();
     await computer.rollBack('staging', ofFile);
-    await release('push', withValues({ PAY_URL: V2 }));
+    await release('push', withVariables({ PAY_URL: V2 }));
     assert.equal(await value(), V2);
 
     await computer.rollBack('staging', ofUser);
-    await release('push', withValues({ PAY_URL: V2 }));
+    await release('push', withVariables({ PAY_URL: V2 }));
     assert.equal(await value(), SANDBOX);
   });
 });
@@ -198,13 +198,13 @@ describe('A value with the address of an app', () => {
     });
 
   it("is the file's under any address if version 0.8.0 has made the record", async (t) => {
-    const { cluster, computer, release, value, scale, counts } = await staging(t, withValues(at('/one')));
+    const { cluster, computer, release, value, scale, counts } = await staging(t, withVariables(at('/one')));
     await computer.setConfig('staging', { CALLBACK_URL: 'https://old.example:8443/one', OWN_URL: SANDBOX });
     await scale({ worker: 0 });
     await ageRecord(cluster);
 
     await release('push', { env: at('/one') });
-    await release('push', withValues(at('/two')));
+    await release('push', withVariables(at('/two')));
     assert.deepEqual(
       [await value('CALLBACK_URL'), await value('OWN_URL')],
       ['http://staging.example.test/two', SANDBOX],
@@ -288,7 +288,7 @@ describe('A count in the file', () => {
 describe('What differs from the file', () => {
   async function differing(t: TestContext) {
     const env = { PAY_URL: LIVE, TOKEN: GENERATE, SALT: GENERATE, HOOK: { ask: true, optional: true } };
-    const { cluster, computer, scale } = await staging(t, withValues(env));
+    const { cluster, computer, scale } = await staging(t, withVariables(env));
     await computer.setConfig('staging', { PAY_URL: SANDBOX, OTHER: 'no line', TOKEN: null });
     await scale({ worker: 0 });
     return { cluster, computer };
@@ -321,7 +321,7 @@ describe('What differs from the file', () => {
 describe('A push whose file asks for a new value', () => {
   it("names the terminal's command, after which it passes", async (t) => {
     const { computer, release } = await staging(t);
-    const next = withValues({ TOKEN: { ask: true } });
+    const next = withVariables({ TOKEN: { ask: true } });
     computer.write(fileWith(next));
     assert.match(textOf(await computer.push('staging'), 'error'), /TOKEN.*deis config:set -a staging/);
     await computer.setConfig('staging', { TOKEN: 'given' });

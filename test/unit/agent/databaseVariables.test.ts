@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { configForBuild, withDatabase, withValues } from '../../../src/agent/apps/values/databaseValues';
+import { configForBuild, withDatabase, withVariables } from '../../../src/agent/apps/variables/databaseVariables';
 import { withRelease } from '../../../src/agent/apps/releases/releases';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { databaseRecordName } from '../../../src/agent/cluster/databaseRecord';
@@ -82,7 +82,7 @@ describe('A reference to a database', () => {
     ['$$ $& ${{secrets.A}} $${{DATABASE_URL}} ${database.host} {{database.host}}', undefined],
   ] as const)
     it(`resolves ${text}`, () => {
-      const data = withValues({ config: {} }, { A: text })?.data ?? assert.fail();
+      const data = withVariables({ config: {} }, { A: text })?.data ?? assert.fail();
       assert.equal(withDatabase(LINKS, data).config['A'], value ?? text);
     });
 
@@ -182,7 +182,7 @@ describe('A further database', () => {
 
 it("A value may refer to the app's Redis, and is not set without one", () => {
   const values = { A: '${{redis.url}}/1', B: '${{redis.user}}:${{redis.password}}@${{redis.host}}:${{redis.port}}' };
-  const { data } = withValues({ config: {} }, values) ?? assert.fail();
+  const { data } = withVariables({ config: {} }, values) ?? assert.fail();
   const { config } = withDatabase({ redis: { url: 'redis://:pw@192.0.2.56:5040' } }, data);
   assert.deepEqual([config['A'], config['B']], ['redis://:pw@192.0.2.56:5040/1', 'default:pw@192.0.2.56:5040']);
   assert.deepEqual([withDatabase(LINKS, data).config['A'], configForBuild(data).leftOut], [undefined, ['A', 'B']]);

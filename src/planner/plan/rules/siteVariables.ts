@@ -1,6 +1,6 @@
 /** The variables by which the two apps of a site know each other: the front end's for its API, and the API's for its allowed origin. */
 import { referenceTo as refer } from '../../../core/deploy/file/references';
-import { isPublicName, withoutPublicPrefix } from '../../../core/model/apps/buildValues';
+import { isPublicName, withoutPublicPrefix } from '../../../core/model/apps/buildVariables';
 import { isLocal } from '../../../core/deploy/env/hosts';
 import { findText, type Code } from '../../../core/deploy/project/facts/code';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
@@ -13,9 +13,9 @@ import {
   needsWholeAddress,
 } from './apiCalls';
 import type { Site } from './site';
-import { examine, type Surroundings, type Value } from './value';
+import { examine, type Surroundings, type ExaminedVariable } from './examinedVariable';
 import { consistsOf } from '../../../core/deploy/env/nameWords';
-import { isPlaceholder, sampleOf } from './valueSigns';
+import { isPlaceholder, sampleOf } from './variableSigns';
 
 const OF_ADDRESS = 'APP BASE ROOT URL URI HOST ORIGIN ENDPOINT ADDRESS DOMAIN PUBLIC PROD PRODUCTION';
 const OF_API = `${OF_ADDRESS} API BACK END SERVER REST HTTP GRAPHQL WS SOCKET WEBSOCKET IO INTERNAL PROXY TARGET REACT NEXT NUXT DJANGO FAST EXPRESS`;
@@ -45,7 +45,11 @@ export const isBaseOfCalls = (name: string, texts: Code['texts']): boolean =>
   !isBaseOfFrontEnd(name, texts);
 
 /** Its sample is the API's service, or the API on the developer's computer. */
-function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, apiNeeds }: Surroundings): boolean {
+function pointsToApi(
+  { name, sample }: ExaminedVariable,
+  site: Site,
+  { hosts, localPorts, apiNeeds }: Surroundings,
+): boolean {
   const { host = '', port = '' } = parseAddress(sample) ?? parseAddress(`http://${sample}`) ?? {};
   const service = hosts.get(host);
   if (service !== undefined) return typeof service === 'object' && service.app === site.api;
@@ -59,7 +63,7 @@ function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, a
   return namesApi(name) || owner === site.api || (port !== '' && apiPorts?.includes(port) === true);
 }
 
-export function isForApi(value: Value, site: Site, around: Surroundings): boolean {
+export function isForApi(value: ExaminedVariable, site: Site, around: Surroundings): boolean {
   const { name, sample, written } = value;
   if (!/^\w+$/.test(name) || (site.isStatic && !isPublicName(name))) return false;
   // What the user has written for a server only follows its service, so that later deploys see its edits.
@@ -76,7 +80,10 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
   return !others.some((each) => (isBase && namesApi(each.name)) || pointsToApi(examine(each, around), site, around));
 }
 
-function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds, site }: Surroundings): string | undefined {
+function findPath(
+  { name, sample, fallback = '' }: ExaminedVariable,
+  { needs, apiNeeds, site }: Surroundings,
+): string | undefined {
   const pathOf = (text: string) => (/^\/[\w./-]*$/.test(text) ? text : parseAddress(text)?.path);
   // The calls are written for a path that the code has as its default, whatever an example says.
   const shown = (fallback.startsWith('/') ? pathOf(fallback) : undefined) ?? pathOf(sample) ?? pathOf(fallback);
@@ -91,7 +98,7 @@ function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds, sit
 }
 
 /** Undefined: nothing shows the path, or browsers can't reach the API there. */
-export function findApiAddress(value: Value, site: Site, around: Surroundings): string | undefined {
+export function findApiAddress(value: ExaminedVariable, site: Site, around: Surroundings): string | undefined {
   const { name, sample } = value;
   const { pageTexts } = around.needs;
   const path = findPath(value, around);
@@ -115,14 +122,14 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
 }
 
 /** For the built front end of a server that serves it itself. */
-export function findAddressInOneApp(value: Value, around: Surroundings): string | undefined {
+export function findAddressInOneApp(value: ExaminedVariable, around: Surroundings): string | undefined {
   const { app, needs } = around;
   if (findText(needs.code, /./, SERVES_FILES).length === 0) return undefined;
   return findApiAddress(value, { frontEnd: app, api: app, prefixes: [''], isApiPublic: true, isStatic: true }, around);
 }
 
 /** For a variable of the API that allows the front end's origin, or links to it. */
-export function findFrontEndAddress(value: Value, site: Site): string | undefined {
+export function findFrontEndAddress(value: ExaminedVariable, site: Site): string | undefined {
   const { name, sample, written } = value;
   const near = parseAddress(itemsOf(value).find(isNear) ?? '');
   const isNamed =
@@ -137,7 +144,11 @@ export function findFrontEndAddress(value: Value, site: Site): string | undefine
 }
 
 /** The API puts its own address into links and callbacks, which browsers follow through the address of the front end. */
-export function findOwnAddress({ name, sample, written }: Value, site: Site, around: Surroundings): string | undefined {
+export function findOwnAddress(
+  { name, sample, written }: ExaminedVariable,
+  site: Site,
+  around: Surroundings,
+): string | undefined {
   if (!site.isApiPublic && site.prefixes.length === 0) return undefined;
   const { host, port = '', path = '' } = parseAddress(sample) ?? {};
   const isNamed = around.meanings.get(name) === 'address' || /^(?:BACKEND|SERVER)_(?:BASE_)?URL$/.test(name);

@@ -3,7 +3,7 @@
  * made. So no release has a password, and a rollback gets the databases that the app has now.
  */
 import { databaseIdOf, variableOf } from '../../../core/model/data/databaseNames';
-import { checkRedisValue, redisValuesOf } from './redisValue';
+import { checkRedisVariable, redisVariablesOf } from './redisVariable';
 import { joinNames } from '../../../core/model/format';
 import {
   FIELDS,
@@ -65,7 +65,7 @@ export function withDatabase(app: Linked, data: ReleaseData): ReleaseData {
     const key = variableOf(name);
     config[key] = (refersToDatabase(data, key) ? config[key] : undefined) ?? url;
   }
-  return { config: { ...config, ...redisValuesOf(app) }, build: data.build };
+  return { config: { ...config, ...redisVariablesOf(app) }, build: data.build };
 }
 
 /** A build can't reach the database, and its image must not keep the password. */
@@ -84,14 +84,14 @@ export function warnOfLostDatabases(app: AppRecord, data: ReleaseData): string[]
 }
 
 /** A release from before Add Database may have variables that the user has agreed to replace. */
-export function withoutReplacedValues(app: Linked, data: ReleaseData): ReleaseData {
+export function withoutReplacedVariables(app: Linked, data: ReleaseData): ReleaseData {
   const keys = [...urlsOf(app).keys()].map(variableOf).filter((key) => !refersToDatabase(data, key));
-  keys.push(...Object.keys(redisValuesOf(app)));
-  return withValues(data, Object.fromEntries(keys.map((key) => [key, null])))?.data ?? data;
+  keys.push(...Object.keys(redisVariablesOf(app)));
+  return withVariables(data, Object.fromEntries(keys.map((key) => [key, null])))?.data ?? data;
 }
 
 /** Undefined if nothing changes. A value that stays the same keeps its meaning, so text from before references stays text. */
-export function withValues(
+export function withVariables(
   data: ReleaseData,
   values: Readonly<Record<string, string | null>>,
 ): { data: ReleaseData; summary: string } | undefined {
@@ -119,12 +119,12 @@ function templateProblem(app: AppRecord, key: string, template: string): string 
 }
 
 /** Returns warnings. @throws AgentError invalidInput */
-export function checkValues(
+export function checkVariables(
   app: AppRecord,
   old: ReleaseData,
   values: Readonly<Record<string, string | null>>,
 ): string[] {
-  checkRedisValue(app, values);
+  checkRedisVariable(app, values);
   const variables = [...urlsOf(app).keys()].map(variableOf);
   const keptAsText: string[] = [];
   for (const [key, value] of Object.entries(values)) {

@@ -9,7 +9,7 @@ const MAX_CHARACTERS = 20_000_000;
 /** The text, unless one of its variables has no value. */
 const ifComplete = (text: string): string | undefined => (text.includes('\0') ? undefined : text);
 
-export class ComposeValues {
+export class ComposeVariables {
   /** Those of `.env`. Undefined: there is no such file. */
   readonly own: Variables | undefined;
   readonly #examples: Variables;

@@ -12,7 +12,7 @@ export const withoutPublicPrefix = (name: string): string => name.replace(PUBLIC
 export const ALL_PUBLIC = 'DEIS_PUBLIC_VALUES';
 
 /** For a written Dockerfile, before the step that builds the page. */
-export const PUBLIC_VALUE_LINES: readonly string[] = [
+export const PUBLIC_VARIABLE_LINES: readonly string[] = [
   "# This declares the app's public values, such as VITE_* and NEXT_PUBLIC_*.",
   `ARG ${ALL_PUBLIC}`,
 ];
@@ -25,7 +25,7 @@ export const mayReachBuild = (name: string, listed: readonly string[]): boolean 
   isPublicName(name) || listed.includes(name);
 
 /** A place where a Dockerfile takes a variable. */
-export interface ValueUse {
+export interface VariableUse {
   readonly name: string;
   readonly line: number;
   /** `public` is the ARG that stands for all public names. */

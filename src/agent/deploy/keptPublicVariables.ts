@@ -1,13 +1,13 @@
 /** Git mostly ignores .env files, so a release keeps their public values for a push and for another clone. */
 import { hashOf } from '../../core/model/hash';
 import { hostIn, isLocal } from '../../core/deploy/env/hosts';
-import { joinPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
+import { joinPublicFiles, type PublicFiles } from '../../core/deploy/source/publicVariables';
 import { joinNames } from '../../core/model/format';
 import { LIMITS } from '../../protocol/rules';
 import { AgentError } from '../errors';
 
-type Values = Readonly<Record<string, string>>;
-type KeptFiles = Record<string, Values>;
+type Variables = Readonly<Record<string, string>>;
+type KeptFiles = Record<string, Variables>;
 
 const isLocalhost = (name: string, value: string): boolean => isLocal(hostIn(name, value));
 
@@ -55,7 +55,7 @@ export const senderOf = (commit: { clone?: string | undefined } | undefined, by 
   commit === undefined ? `folder of ${by}` : (commit.clone ?? PUSH);
 
 /** By file, the names in which one that the deploy lacks wins over the files that it has. */
-function findHiddenValues(sent: PublicFiles, files: KeptFiles): [file: string, names: string[]][] {
+function findHiddenVariables(sent: PublicFiles, files: KeptFiles): [file: string, names: string[]][] {
   const present = joinPublicFiles(sent);
   const used = joinPublicFiles(files);
   return Object.entries(files).flatMap(([file, values]) => {
@@ -66,8 +66,8 @@ function findHiddenValues(sent: PublicFiles, files: KeptFiles): [file: string, n
   });
 }
 
-const warnOfHiddenValues = (sent: PublicFiles, files: KeptFiles): string[] =>
-  findHiddenValues(sent, files).map(
+const warnOfHiddenVariables = (sent: PublicFiles, files: KeptFiles): string[] =>
+  findHiddenVariables(sent, files).map(
     ([file, hidden]) =>
       `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those variables, deploy with an empty ${file}.`,
   );
@@ -80,7 +80,7 @@ export function refuseHiddenEdits(
   sent: PublicFiles,
   sender: string,
   files: KeptFiles,
-  config: Values,
+  config: Variables,
   { publicFiles = {} }: Kept = {},
 ): void {
   if (sender === PUSH) return;
@@ -90,7 +90,7 @@ export function refuseHiddenEdits(
   );
   const isEdited = (name: string): boolean =>
     present[name] !== before[name] && !Object.hasOwn(config, name) && !isLocalhost(name, present[name] ?? '');
-  for (const [file, hidden] of findHiddenValues(sent, files)) {
+  for (const [file, hidden] of findHiddenVariables(sent, files)) {
     const names = file.endsWith('.local') ? hidden.filter(isEdited) : [];
     if (names.length > 0)
       throw new AgentError(
@@ -124,15 +124,15 @@ export function settlePublicFiles(
     publicSenders: Object.fromEntries(Object.keys(files).map((file) => [file, sendersOf(file)])),
     notes: [...deleted.map((file) => `${file} was deleted, so its public variables no longer count.`), ...notes],
     // A push shows its notes, and usually lacks the files that git ignores.
-    warnings: sender === PUSH ? [] : warnOfHiddenValues(emptied, files),
+    warnings: sender === PUSH ? [] : warnOfHiddenVariables(emptied, files),
   };
 }
 
 /** `values` are the public ones that a build gets, and `before` the hashes of the last build, if it has kept any. */
-export function comparePublicValues(
-  values: Values,
-  before: Values | undefined,
-): { hashes: Values; warnings: string[] } {
+export function comparePublicVariables(
+  values: Variables,
+  before: Variables | undefined,
+): { hashes: Variables; warnings: string[] } {
   const hashes = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hashOf(value)]));
   const old = before ?? hashes;
   const differing = Object.keys({ ...old, ...hashes }).flatMap((name) => {

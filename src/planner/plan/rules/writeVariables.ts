@@ -5,12 +5,12 @@ import { KEY } from '../../../core/deploy/project/frameworks/framework';
 import { isDeepStrictEqual } from 'node:util';
 import type { App } from './app';
 import type { Variable } from '../read/variables';
-import type { Outcome } from './values';
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import type { Outcome } from './decideVariables';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import { isInConfiguration } from './apiCalls';
-import { findUses } from '../../../core/deploy/dockerfile/buildValues';
+import { findUses } from '../../../core/deploy/dockerfile/buildVariables';
 import { parseDockerfile } from '../../../core/deploy/dockerfile/parse';
-import { SAME_ORIGIN } from './siteValues';
+import { SAME_ORIGIN } from './siteVariables';
 import { joinNames } from '../../../core/model/format';
 import { escapeReferences } from '../../../core/deploy/file/references';
 import {
@@ -19,15 +19,15 @@ import {
   namesDebugMode,
   replacesGenerated,
 } from '../../../core/deploy/env/ownRules';
-import { isAbout, keepsMail, type Store } from './valueSigns';
-import type { Surroundings } from './value';
-import { decide } from './values';
-import { examine, ownValueOf } from './value';
+import { isAbout, keepsMail, type Store } from './variableSigns';
+import type { Surroundings } from './examinedVariable';
+import { decide } from './decideVariables';
+import { examine, envFileValueOf } from './examinedVariable';
 import { followService } from './addresses';
 import { referenceTo } from './references';
 import { has } from './app';
 import { findOwnServer, findServerInEnv, STORES } from './stores';
-import { QUESTIONS, UNSET } from './valueWords';
+import { QUESTIONS, UNSET } from './variableWords';
 import { YES } from '../sheet';
 
 const MAX_NAMED = 50;
@@ -55,7 +55,7 @@ function explain(name: string, { set }: Outcome): string {
     : '';
 }
 
-function writeValue(app: App, variable: Variable, outcome: Outcome): void {
+function writeVariable(app: App, variable: Variable, outcome: Outcome): void {
   const { sheet } = app;
   const { name, source } = variable;
   const { set, ask, offer } = outcome;
@@ -83,22 +83,25 @@ function withAnswer({ sheet }: App, { name, value = '' }: Variable, outcome: Out
 const unlessOwn = ({ sheet }: App, { name }: Variable, outcome: Outcome): Outcome | undefined =>
   sheet.isOwn(`env/${name}`) && typeof outcome.set === 'string' ? { ask: 'isOwn' } : undefined;
 
-const withEnvValue = (variable: Variable): Variable => ({ ...variable, value: ownValueOf(variable) ?? variable.value });
+const withEnvFileValue = (variable: Variable): Variable => ({
+  ...variable,
+  value: envFileValueOf(variable) ?? variable.value,
+});
 
 /** Whether the rules would leave the value of `.env` alone. If that has the app's only server, the owner has been asked. */
 function beatsDraft(app: App, variable: Variable, drafted: string, around: Surroundings): boolean {
   const isAnswered = (store: Store): boolean =>
     drafted.includes(`{{${store}.`) && findServerInEnv(app, (name, text) => isAbout(store, name, text)) !== undefined;
   if (around.stores.some(isAnswered)) return false;
-  const variables = new Map(app.variables.map((each) => [each.name, withEnvValue(each)]));
-  const { isAsWritten, ask } = decide(examine(withEnvValue(variable), around), { ...around, variables });
+  const variables = new Map(app.variables.map((each) => [each.name, withEnvFileValue(each)]));
+  const { isAsWritten, ask } = decide(examine(withEnvFileValue(variable), around), { ...around, variables });
   return isAsWritten === true || ask === 'inRepository' || ask === 'defaultInCode';
 }
 
 /** A deploy with the file offers no variable that the file sets, and none that Compose takes from another file or under another name. */
-function noteEnvValue(app: App, variable: Variable, { set, unset }: Outcome, around: Surroundings): void {
+function noteEnvFileVariable(app: App, variable: Variable, { set, unset }: Outcome, around: Surroundings): void {
   const { name, own } = variable;
-  const text = ownValueOf(variable);
+  const text = envFileValueOf(variable);
   const isTaken = name === 'PORT' || around.provided.includes(name) || around.builtIn.has(name);
   if (own === undefined || text === undefined || isTaken || unset === 'invalidName' || isDebugSwitch(name, text))
     return;
@@ -110,7 +113,7 @@ function noteEnvValue(app: App, variable: Variable, { set, unset }: Outcome, aro
       : typeof set === 'string'
         ? beatsDraft(app, variable, set, around)
         : replacesGenerated(name, text);
-  if (isOffered) app.sheet.envValues.push({ name, value, source: own.source });
+  if (isOffered) app.sheet.envFileVariables.push({ name, value, source: own.source });
 }
 
 /** A store's port and login are not the usual ones, so its host alone is of no use. */
@@ -144,7 +147,7 @@ function leaveOutUnset({ sheet }: App, all: readonly (Variable & Outcome)[]): vo
   }
 }
 
-export function writeValues(app: App, around: Surroundings): void {
+export function writeVariables(app: App, around: Surroundings): void {
   const { sheet, needs, variables } = app;
   const mayHaveData =
     !has(app, 'database') && findOwnServer(app, (name, text) => isAbout('database', name, text)) !== undefined;
@@ -152,15 +155,15 @@ export function writeValues(app: App, around: Surroundings): void {
     // The address of the owner's own server is asked for already.
     const found = sheet.set.env?.[variable.name] === undefined ? decide(examine(variable, around), around) : {};
     const outcome = unlessOwn(app, variable, found) ?? withAnswer(app, variable, found);
-    writeValue(app, variable, mayHaveData && typeof outcome.set === 'object' ? { ask: 'keyOfData' } : outcome);
-    noteEnvValue(app, variable, outcome, around);
+    writeVariable(app, variable, mayHaveData && typeof outcome.set === 'object' ? { ask: 'keyOfData' } : outcome);
+    noteEnvFileVariable(app, variable, outcome, around);
     leaveOutLostCharacters(app, variable);
     if (variable.own !== undefined) sheet.envNames.add(variable.name);
     return { ...variable, ...outcome };
   });
   leaveOutUnset(app, decided);
   // What a framework needs beside a database takes the place of what the files say.
-  for (const { value } of has(app, 'database') ? needs.ask('databaseValues') : [])
+  for (const { value } of has(app, 'database') ? needs.ask('databaseVariables') : [])
     sheet.write({ env: Object.fromEntries(Object.entries(value).filter(([name]) => !sheet.isOwn(`env/${name}`))) });
   for (const store of around.stores) leaveOutLogin(app, store);
 }

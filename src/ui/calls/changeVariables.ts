@@ -9,14 +9,14 @@ import type { FoundApp } from './findApp';
 import { withConsent } from './consent';
 import { offeringToSkip } from './skipReleaseCommand';
 
-export type Values = Readonly<Record<string, string | null>>;
+export type VariableChanges = Readonly<Record<string, string | null>>;
 
 const MAX_NAMED = 5;
 
-export async function changeValues(
+export async function changeVariables(
   call: Call,
   found: FoundApp,
-  values: Values,
+  values: VariableChanges,
   kind?: Pick<ConfigOptions, 'isAddressUpdate'>,
 ): Promise<{ warning: string } | undefined> {
   // The names only: the values may be secrets.

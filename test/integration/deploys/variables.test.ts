@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
 import { askForLogin } from '../../../src/ui/deploy/askForSource';
-import { offeringBuildValues } from '../../../src/ui/deploy/deploySettings';
+import { offeringBuildVariables } from '../../../src/ui/deploy/deploySettings';
 import { offerNewAddresses } from '../../../src/ui/calls/newAddresses';
 import type { Command } from '../../../src/ui/calls/services';
 import { setConfig } from '../../../src/ui/apps/setConfig';
@@ -124,7 +124,7 @@ describe('The values of an app', () => {
     const offer: Command = (services) => {
       const acceptPreselected = async (items: vscode.QuickPickItem[]) => items.filter(({ picked }) => picked === true);
       Object.assign(vscode.window, { showQuickPick: acceptPreselected });
-      return offeringBuildValues(services, { clusterId: CLUSTER, app: 'shop' })(uses, []);
+      return offeringBuildVariables(services, { clusterId: CLUSTER, app: 'shop' })(uses, []);
     };
     await computer.run(offer, undefined, answering());
     assert.deepEqual(computer.cluster.record('shop').settings?.buildValues, ['TOKEN']);

@@ -6,7 +6,7 @@ import { readRelease } from '../../cluster/releaseRecord';
 import { readState } from '../../cluster/state';
 import { Labels, readDocker } from '../../docker/api';
 import { LABEL } from '../../docker/containers';
-import { withDatabase } from './databaseValues';
+import { withDatabase } from './databaseVariables';
 import { hidingOf } from './readableValues';
 import { sparePasswordOf } from './spareLogin';
 

@@ -1,8 +1,8 @@
 /** The variables of the .env files that a deploy with the file offers to send. */
 import path from 'node:path';
 import { APP_LIMITS } from '../../defaults/apps';
-import type { NamedValue } from '../../hiding/hideValues';
-import { isPublicName } from '../../model/apps/buildValues';
+import type { EnvVariable } from '../../hiding/hideValues';
+import { isPublicName } from '../../model/apps/buildVariables';
 import { variableOf } from '../../model/data/databaseNames';
 import { messageOf } from '../../model/errors';
 import { checkConfigKey, lengthProblem } from '../../model/nameRules';
@@ -19,15 +19,15 @@ import {
   pointsToThisComputer,
   replacesGenerated,
 } from '../env/ownRules';
-import { readConfigFile, readConfigLines, type ConfigLine, type ValueRules } from '../env/configLines';
+import { readConfigFile, readConfigLines, type ConfigLine, type VariableRules } from '../env/configLines';
 import { valuesIn } from '../env/envValues';
-import { EXAMPLE_FILE } from '../env/readValues';
+import { EXAMPLE_FILE } from '../env/readEnvVariables';
 import { readDockerfile } from '../source/origin';
-import { ENV_FILES } from '../source/publicValues';
+import { ENV_FILES } from '../source/publicVariables';
 import { buildOf, type NamedApp } from './appFile';
 import { databasesOf, type LiveApp } from './fields';
 
-export interface OwnValue {
+export interface OfferedVariable {
   readonly app: string;
   readonly name: string;
   readonly value: string;
@@ -43,10 +43,10 @@ export interface OwnValue {
   readonly isOfDraft?: boolean;
 }
 
-export interface OwnChoice {
+export interface EnvFileChoice {
   /** One of `ENV_FILES`. */
   readonly file: string;
-  readonly values: readonly OwnValue[];
+  readonly values: readonly OfferedVariable[];
 }
 
 interface Receiver {
@@ -60,7 +60,7 @@ interface Receiver {
 type Warn = (text: string) => void;
 
 /** There may be no cluster yet. It checks the values against its own rules when they are sent. */
-const RULES: ValueRules = {
+const RULES: VariableRules = {
   configKeyProblem: (name) => checkConfigKey(name, APP_LIMITS.configKey),
   configValueProblem: (value, name = '') => lengthProblem(name, value, APP_LIMITS.configValue),
 };
@@ -79,7 +79,7 @@ function awaitsGenerated({ declared: { env = {} }, live }: Receiver, name: strin
 
 /** The variables of the example files, also of one with a mistake. */
 async function readExamples(folders: FolderReader, top: string, places: readonly string[], warn: Warn) {
-  const values: NamedValue[] = [];
+  const values: EnvVariable[] = [];
   for (const place of places)
     for (const file of (await folders.list(top, place || '.')).filter((name) => EXAMPLE_FILE.test(name))) {
       const text = (await folders.readText(top, place + file).catch((error: unknown) => warn(messageOf(error)))) ?? '';
@@ -91,7 +91,7 @@ async function readExamples(folders: FolderReader, top: string, places: readonly
 }
 
 /** A later one wins: those of the app's own folder come after those beside the file. */
-async function readOwnValues(folders: FolderReader, top: string, receiver: Receiver, warn: Warn) {
+async function readOfferedVariables(folders: FolderReader, top: string, receiver: Receiver, warn: Warn) {
   const { declared, live, secrets, draft } = receiver;
   const build = buildOf(declared);
   const places = [...new Set(['', build?.place ?? ''])];
@@ -99,7 +99,7 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
   const dockerfile = draft?.dockerfile ?? (build && (await readDockerfile(folders, top, build))) ?? '';
   const { isStatic } = openImage(withStage(dockerfile, build?.stage));
 
-  const values: OwnValue[] = [];
+  const values: OfferedVariable[] = [];
   const known = new Map<string, string>();
   for (const source of places.flatMap((place) => ENV_FILES.map((file) => place + file))) {
     const read = await readConfigFile(folders, RULES, top, source, known);
@@ -138,18 +138,18 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
   return values;
 }
 
-const isUsable = ({ name, value, problem }: OwnValue): boolean =>
+const isUsable = ({ name, value, problem }: OfferedVariable): boolean =>
   problem !== undefined || (value !== '' && !pointsToThisComputer(name, value));
 
-export async function offerOwnValues(
+export async function offerEnvFiles(
   folders: FolderReader,
   top: string,
   receivers: readonly Receiver[],
   warn: Warn,
-): Promise<OwnChoice[]> {
-  const all: OwnValue[] = [];
+): Promise<EnvFileChoice[]> {
+  const all: OfferedVariable[] = [];
   for (const receiver of receivers.filter(({ live, secrets }) => !live.isReleased || secrets.length > 0))
-    all.push(...(await readOwnValues(folders, top, receiver, warn)));
+    all.push(...(await readOfferedVariables(folders, top, receiver, warn)));
   const choices = ENV_FILES.filter((file) => all.some(({ source }) => source.endsWith(file))).map((file) => {
     const read = all.filter(({ name, source }) => isReadWith(file, name, source));
     const winners = new Map(read.map((each) => [`${each.app} ${each.name}`, each]));
@@ -164,8 +164,8 @@ export async function offerOwnValues(
 export async function withProblems(
   folders: FolderReader,
   top: string,
-  choices: readonly OwnChoice[],
-): Promise<OwnChoice[]> {
+  choices: readonly EnvFileChoice[],
+): Promise<EnvFileChoice[]> {
   const sources = choices.flatMap(({ values }) =>
     values.flatMap(({ source, isOfDraft }) => (isOfDraft === true ? source : [])),
   );
@@ -178,7 +178,7 @@ export async function withProblems(
       if (line.problem === undefined) known.set(name, line.value);
       else refused.push({ source, name, line });
   }
-  const withProblem = (own: OwnValue): OwnValue => {
+  const withProblem = (own: OfferedVariable): OfferedVariable => {
     const found = refused.find(
       ({ source, name, line }) =>
         source === own.source && (name === own.name || (line.value !== '' && own.value.includes(line.value))),

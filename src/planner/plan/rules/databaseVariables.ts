@@ -1,10 +1,10 @@
 /** The variables for the app's database beyond the usual names: those that their use or their words show, and its switches. */
-import { isPublicName } from '../../../core/model/apps/buildValues';
+import { isPublicName } from '../../../core/model/apps/buildVariables';
 import { findPackage, findText, type Code } from '../../../core/deploy/project/facts/code';
 import type { Variable } from '../read/variables';
 import { pointTo } from './references';
-import { filled, type Surroundings, type Value } from './value';
-import { isAbout, isRemote, OF_ANOTHER } from './valueSigns';
+import { filled, type Surroundings, type ExaminedVariable } from './examinedVariable';
+import { isAbout, isRemote, OF_ANOTHER } from './variableSigns';
 
 const DATABASE = '(?:DB|DATABASE|POSTGRES(?:QL)?|PG|PGSQL|PSQL|RDS)';
 const STAGE = '(?:_(?:PROD|PRODUCTION))?';
@@ -47,7 +47,10 @@ function findDriver(code: Code, sample: string): string | undefined {
   return findPackage(code, 'psycopg2 psycopg2-binary') === undefined ? findPackage(code, 'psycopg')?.name : 'psycopg2';
 }
 
-export function pointUrl({ name, sample, written }: Value, { needs, provided }: Surroundings): string | undefined {
+export function pointUrl(
+  { name, sample, written }: ExaminedVariable,
+  { needs, provided }: Surroundings,
+): string | undefined {
   // A default of SQLite is for a computer without a database.
   const form = written === undefined && sample.startsWith('sqlite:') ? '' : sample;
   if (!isAbout('database', 'DB_URL', form)) return undefined;
@@ -57,7 +60,15 @@ export function pointUrl({ name, sample, written }: Value, { needs, provided }: 
 }
 
 /** The server's certificate is the cluster's own, which a client that verifies it rejects. */
-function chooseSwitch({ name, written, fallback, sample, isRead, lacksDefault, source }: Value): string | undefined {
+function chooseSwitch({
+  name,
+  written,
+  fallback,
+  sample,
+  isRead,
+  lacksDefault,
+  source,
+}: ExaminedVariable): string | undefined {
   if (written !== undefined || isRead !== true) return undefined;
   const isMode = SSL_MODE.test(name) || (SSL_SWITCH.test(name) && /^(?:disable|require)$/.test(sample));
   if (isMode) return /^(?:disable|prefer)$/.test(fallback ?? '') ? undefined : 'disable';
@@ -66,7 +77,7 @@ function chooseSwitch({ name, written, fallback, sample, isRead, lacksDefault, s
   return source.endsWith('.py') ? 'postgresql' : 'postgres';
 }
 
-function chooseText(value: Value, around: Surroundings): string | undefined {
+function chooseText(value: ExaminedVariable, around: Surroundings): string | undefined {
   const { name, sample } = value;
   const isPairs = /(?:^| )dbname=/.test(sample) && !OF_ANOTHER.test(name) && !isPublicName(name);
   if (isPairs && !around.provided.includes(name)) return pointTo('database', 'DB_URL', ALL_PAIRS, 0);
@@ -77,7 +88,7 @@ function chooseText(value: Value, around: Surroundings): string | undefined {
 }
 
 /** Undefined: the variable is not for the database that the app gets. */
-export function findDatabaseValue(value: Value, around: Surroundings): string | undefined {
+export function findDatabaseValue(value: ExaminedVariable, around: Surroundings): string | undefined {
   if (!around.stores.includes('database')) return undefined;
   const text = chooseText(value, around);
 

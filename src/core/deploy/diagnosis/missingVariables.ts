@@ -3,7 +3,7 @@
 const NAME = String.raw`\b([A-Z][A-Z\d_]{2,80})\b`;
 const QUOTED = String.raw`\\?["'\x60]?${NAME}\\?["'\x60]?`;
 
-const MISSING_VALUE = [
+const MISSING_VARIABLE = [
   // Prisma
   `(?:Environment variable not found|Cannot resolve environment variable): ${NAME}`,
   // django-environ and python-decouple
@@ -29,7 +29,7 @@ const OWN_WORDS = [
 const IS_ERROR = /error|fatal|panic|exception/i;
 const IS_HARMLESS = /warn|default|fall(?:ing)? ?back|skip|disabl|optional/i;
 
-export function findMissingValues(text: string): string[] {
+export function findMissingVariables(text: string): string[] {
   const find = (where: string, each: RegExp): string[] => [...where.matchAll(each)].map(([, name = '']) => name);
   const errors = text
     // Rust has the message of a panic on the next line.
@@ -38,7 +38,7 @@ export function findMissingValues(text: string): string[] {
     .filter((line) => IS_ERROR.test(line) && !IS_HARMLESS.test(line))
     .join('\n');
   const names = [
-    ...MISSING_VALUE.flatMap((each) => find(text, each)),
+    ...MISSING_VARIABLE.flatMap((each) => find(text, each)),
     ...OWN_WORDS.flatMap((each) => find(errors, each)),
     // Only os.environ raises it in these words.
     ...find(

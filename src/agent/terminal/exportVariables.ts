@@ -2,18 +2,18 @@ import { exportLine, type Readers } from '../../core/deploy/env/exportLine';
 import { joinNames } from '../../core/model/format';
 import { escapeReferences } from '../../protocol/database/references';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
-import { withDatabase, withoutReplacedValues } from '../apps/values/databaseValues';
+import { withDatabase, withoutReplacedVariables } from '../apps/variables/databaseVariables';
 import { readRelease } from '../cluster/releaseRecord';
 import { sendBytes } from '../stream';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import type { TerminalResult } from './request';
 
-export const exportValues = (operation: Operation): Promise<TerminalResult> =>
+export const exportVariables = (operation: Operation): Promise<TerminalResult> =>
   keptInLog(operation, 'config:export', async () => {
     const { app, stream } = operation;
     const warn = (text: string): void => stream.send({ event: 'warning', text });
-    const data = withoutReplacedValues(app, await readRelease(app.releases[0]));
+    const data = withoutReplacedVariables(app, await readRelease(app.releases[0]));
     const lines = Object.entries(data.config)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, value]) => {

@@ -6,10 +6,10 @@ import { describeUnbound, findUnbound } from '../../../core/deploy/sql/rowSecuri
 import { isInIgnored, PASSWORD, type SqlFile } from '../../../core/deploy/sql/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import { YES, type Sheet } from '../sheet';
-import { describeDoubt, type Doubt } from './doubts';
+import { describeCaveat, type Caveat } from './caveats';
 import type { App } from './app';
 
-const ASKED: readonly Doubt['kind'][] = [
+const ASKED: readonly Caveat['kind'][] = [
   'mayReachOtherDatabase',
   'hasPasswords',
   'mayHaveAccounts',
@@ -18,7 +18,8 @@ const ASKED: readonly Doubt['kind'][] = [
 ];
 
 /** The others say why something would not work, so it is offered without a question. */
-export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== undefined && ASKED.includes(doubt.kind);
+export const isAsked = (caveat: Caveat | undefined): caveat is Caveat =>
+  caveat !== undefined && ASKED.includes(caveat.kind);
 
 /** In quotes, and without what may be a password. */
 export const showCommand = (command: string): string =>
@@ -27,14 +28,14 @@ export const showCommand = (command: string): string =>
     "the image's command",
   )}"`;
 
-/** Whether a command or a file runs: it has no doubt, or the owner has waved that aside. */
+/** Whether a command or a file runs: it has no caveat, or the owner has waved that aside. */
 export function mayRun(
   sheet: Sheet,
   subject: string,
-  { name, when, doubt }: { readonly name: string; readonly when: string; readonly doubt: Doubt | undefined },
+  { name, when, caveat }: { readonly name: string; readonly when: string; readonly caveat: Caveat | undefined },
 ): boolean {
-  if (doubt === undefined) return true;
-  const why = describeDoubt(doubt) ?? '';
+  if (caveat === undefined) return true;
+  const why = describeCaveat(caveat) ?? '';
   const question = {
     title: `Run ${name} ${when}?`,
     answers: [
@@ -43,12 +44,12 @@ export function mayRun(
     ],
     warning: `The deploy does not run ${name}, because ${why}. If the app needs it, check it, and then use Run Command in App or Open psql.`,
   };
-  return isAsked(doubt) && sheet.ask(subject, question) === YES;
+  return isAsked(caveat) && sheet.ask(subject, question) === YES;
 }
 
 export const isIgnored = (file: string, { ignored = [] }: TableFiles): boolean => isInIgnored(file, ignored);
 
-export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt | undefined {
+export function caveatOfIgnored(names: readonly string[], all: TableFiles): Caveat | undefined {
   const file = names.find((name) => isIgnored(name, all));
   return file === undefined ? undefined : { kind: 'isIgnored', file };
 }
@@ -66,7 +67,7 @@ export const withoutUnusablePasswords = (code: string): string =>
   });
 
 /** An INSERT need not name its columns, so those of its table count. */
-export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
+export function caveatOfPasswords(files: readonly SqlFile[]): Caveat | undefined {
   const columns = files.flatMap(({ defines }) => defines).map((name) => name.split('.'));
   const accounts = new Set(columns.flatMap(([table, column = '']) => (PASSWORD.test(column) ? table : [])));
   const found = files.find(({ hasPasswords, fills }) => hasPasswords || fills.some((table) => accounts.has(table)));
@@ -74,7 +75,7 @@ export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
 }
 
 /** Rows that nothing shows to be harmless. What a function of the project inserts is not followed. */
-export function doubtRowsOfSql(files: readonly SqlFile[]): Doubt | undefined {
+export function caveatOfSqlRows(files: readonly SqlFile[]): Caveat | undefined {
   const inserting = new Set(files.flatMap(({ text, defines }) => (/\binsert\s+into\b/i.test(text) ? defines : [])));
   const found = files.find(
     ({ name, hasRows, mayHaveLogins, calls }) =>
@@ -82,7 +83,7 @@ export function doubtRowsOfSql(files: readonly SqlFile[]): Doubt | undefined {
       calls.some((each) => inserting.has(each)) ||
       (hasRows && hasSampleName(path.posix.basename(name))),
   );
-  return doubtPasswords(files) ?? (found && { kind: 'mayHaveAccounts', file: found.name });
+  return caveatOfPasswords(files) ?? (found && { kind: 'mayHaveAccounts', file: found.name });
 }
 
 /** If the project has a role of its own, the gate asks for consent too. */

@@ -21,7 +21,7 @@ export const keepsMail = (name: string, text: string): boolean =>
   /\b(?:console(?:mail)?|dummy|locmem|filebased|log|array)\b/.test(text);
 
 /** The names that many frameworks share. The others are in the file of their framework. */
-export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
+export const COMMON_VARIABLES: Readonly<Record<string, Meaning>> = {
   SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
   FERNET_KEY: { bytes: 32, encoding: 'fernet' },
   // Many apps take the 32 characters as the key of AES-256.

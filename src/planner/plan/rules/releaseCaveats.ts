@@ -7,7 +7,7 @@ import { findCalledCode, withImports, type Sources } from '../../facts/modules';
 import type { TableFiles } from '../../facts/tableFiles';
 import { inFolder, type App } from './app';
 import type { Offer } from './commands';
-import { doubtPasswords, withoutUnusablePasswords } from './tableDoubts';
+import { caveatOfPasswords, withoutUnusablePasswords } from './tableCaveats';
 import {
   connectionsIn,
   environmentOf,
@@ -18,7 +18,7 @@ import {
   writesBesideRecord,
   WRITES_ROWS,
 } from './tableScripts';
-import type { Doubt } from './doubts';
+import type { Caveat } from './caveats';
 
 /** The files from which the tools for migrations take their address. */
 const SETTINGS =
@@ -39,7 +39,7 @@ function namesOtherServer(code: string, app: App, ofCluster: OfCluster): boolean
 }
 
 /** A script that has SQL of its own is judged like one that creates the tables. Another one only calls a tool. */
-function doubtScript(file: string, app: App, sources: Sources, ofCluster: OfCluster): Doubt | undefined {
+function caveatOfScript(file: string, app: App, sources: Sources, ofCluster: OfCluster): Caveat | undefined {
   const loaded = withImports(file, sources);
   const own = sources.get(file) ?? '';
   const code = `${own}\n${findCalledCode(own, loaded)}`;
@@ -53,14 +53,14 @@ function doubtScript(file: string, app: App, sources: Sources, ofCluster: OfClus
 }
 
 /** A migration that only copies rows from another table brings no password. */
-function doubtMigrations(app: App, sources: Sources, sql: readonly SqlFile[]): Doubt | undefined {
+function caveatOfMigrations(app: App, sources: Sources, sql: readonly SqlFile[]): Caveat | undefined {
   const steps = [...sources].filter(([file]) => /(?:migrations|versions)\//.test(file));
   const writesPassword = (code: string): boolean =>
     (code.match(WRITE) ?? []).some((write) => PASSWORD.test(write) && !/\bselect\b/i.test(write));
   const [file] = steps.find(([, code]) => writesPassword(withoutUnusablePasswords(code))) ?? [];
   if (file !== undefined) return { kind: 'hasPasswords', file: inFolder(app, file) };
   const copies = /\binsert\s+into\b[^;']*\bselect\b[^;']*\bfrom\b[^;]*/gi;
-  return doubtPasswords(
+  return caveatOfPasswords(
     sql.map((each) =>
       each.hasRows ? describeSql(each.name, withoutUnusablePasswords(each.text.replaceAll(copies, ''))) : each,
     ),
@@ -68,10 +68,15 @@ function doubtMigrations(app: App, sources: Sources, sql: readonly SqlFile[]): D
 }
 
 /** A tool reads the cluster's variables unless its settings spell out another server, so an ordinary project is not asked. */
-export function doubtRelease(app: App, { command }: Offer, files: TableFiles, ofCluster: OfCluster): Doubt | undefined {
+export function caveatOfRelease(
+  app: App,
+  { command }: Offer,
+  files: TableFiles,
+  ofCluster: OfCluster,
+): Caveat | undefined {
   const sources = sourcesOf(app, files);
   const scripts = listFilesRunBy(command, app, sources);
-  const ofScript = scripts.map((file) => doubtScript(file, app, sources, ofCluster)).find(Boolean);
+  const ofScript = scripts.map((file) => caveatOfScript(file, app, sources, ofCluster)).find(Boolean);
   if (ofScript !== undefined) return ofScript;
 
   const all = new Map([...app.needs.code.texts, ...sources]);
@@ -83,7 +88,7 @@ export function doubtRelease(app: App, { command }: Offer, files: TableFiles, of
     scripts.some((file) => sources.get(file)?.includes(path.posix.basename(name)));
   const isStep = (file: SqlFile): boolean =>
     numberedFolderOf(file) !== undefined && !/seed|initdb/i.test(path.posix.dirname(file.name));
-  return doubtMigrations(
+  return caveatOfMigrations(
     app,
     sources,
     files.sql.filter((file) => file.kind !== 'unfit' && (isStep(file) || isNamed(file))),

@@ -4,7 +4,7 @@ import type { Meaning } from '../../../core/deploy/project/frameworks/framework'
 import type { Variable } from '../read/variables';
 import type { Needs } from './needs';
 import type { Site } from './site';
-import { ownSecret, sampleOf, type Store } from './valueSigns';
+import { ownSecret, sampleOf, type Store } from './variableSigns';
 
 /** What a host in a value stands for. `gone`: a service that is left out. */
 export type Destination = Store | 'gone' | { readonly app: string };
@@ -32,7 +32,7 @@ export interface Surroundings {
   readonly variables: ReadonlyMap<string, Variable>;
 }
 
-export interface Value extends Variable {
+export interface ExaminedVariable extends Variable {
   /** What the user has written for it in a shared file. */
   readonly written: string | undefined;
   /** `written`, or the value as far as any file shows it. */
@@ -54,10 +54,10 @@ export function merge(variables: readonly Variable[]): Variable[] {
 
 export const filled = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
 
-export const ownValueOf = ({ name, own, example }: Variable): string | undefined =>
+export const envFileValueOf = ({ name, own, example }: Variable): string | undefined =>
   isOnlyExample(name, own?.value ?? '', example) ? undefined : filled(own?.value);
 
-export function examine(variable: Variable, { meanings }: Surroundings): Value {
+export function examine(variable: Variable, { meanings }: Surroundings): ExaminedVariable {
   const { name, value, secret } = variable;
   const written = filled(value);
   return {

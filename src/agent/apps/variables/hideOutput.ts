@@ -4,13 +4,13 @@ import type { Hide } from '../../../core/hiding/mask';
 import { diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import type { AppFacts, Diagnosis, Source } from '../../../core/deploy/diagnosis/rule';
 import { hideInCause } from '../../../core/hiding/hideInCause';
-import { hideGivenValues, MAX_TEXT, type NamedValue } from '../../../core/hiding/hideValues';
+import { hideGivenValues, MAX_TEXT, type EnvVariable } from '../../../core/hiding/hideValues';
 import type { AppRecord } from '../../cluster/appRecord';
 import type { ReleaseData } from '../../cluster/releaseRecord';
 import type { State } from '../../cluster/state';
 import { AgentError } from '../../errors';
 import { factsOf } from './appFacts';
-import { withDatabase } from './databaseValues';
+import { withDatabase } from './databaseVariables';
 import { hidingOf, withoutPlainValues } from './readableValues';
 
 /** Each search goes through all values, so the lines that come within this time are searched together. */
@@ -25,7 +25,7 @@ export interface Printer {
 }
 
 /** The app's name and its addresses stay readable, although they are often a part of a value. `more` are hidden too. */
-export function printerOf(state: State, app: AppRecord, data: ReleaseData, more: readonly NamedValue[] = []): Printer {
+export function printerOf(state: State, app: AppRecord, data: ReleaseData, more: readonly EnvVariable[] = []): Printer {
   const ofRecord = factsOf(state, app);
   const release = data.build?.releaseCommand;
   const commands = release === undefined ? ofRecord.commands : new Map(ofRecord.commands).set('release', release);

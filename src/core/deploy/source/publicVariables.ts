@@ -1,14 +1,14 @@
 /** The public variables in a folder's .env files, which frameworks read for a production build. */
-import { isPublicName } from '../../model/apps/buildValues';
+import { isPublicName } from '../../model/apps/buildVariables';
 import { ClusterError, invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
 import { describeDamage } from '../../parse/text';
 import type { FolderReader } from '../../ports/programs';
 
-type Values = Readonly<Record<string, string>>;
+type Variables = Readonly<Record<string, string>>;
 
 /** The public variables of each .env file by its path, in the order in which they apply. Null: the folder lacks that file. */
-export type PublicFiles = Readonly<Record<string, Values | null>>;
+export type PublicFiles = Readonly<Record<string, Variables | null>>;
 
 /** A later file wins. */
 export const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
@@ -16,7 +16,7 @@ export const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.product
 const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*))?\}/g;
 
 /** @throws ClusterError invalidInput */
-function parsePublicValues(text: string): Values {
+function parsePublicVariables(text: string): Variables {
   if (!text.replaceAll('\0', '').split(/\W+/).some(isPublicName)) return {};
   // The parser would remove the backslash that makes a dollar sign plain text.
   const parsed = parseEnvFile(text.replaceAll('\\$', '\x01'), { skipsBareNames: true });
@@ -36,11 +36,11 @@ export async function readPublicFiles(
   places: readonly string[],
   warn: (text: string, file: string) => void,
 ): Promise<PublicFiles> {
-  const files: Record<string, Values | null> = {};
+  const files: Record<string, Variables | null> = {};
   for (const file of places.flatMap((place) => ENV_FILES.map((name) => place + name))) {
     try {
       const text = await folders.readText(folder, file);
-      files[file] = text === undefined ? null : parsePublicValues(text);
+      files[file] = text === undefined ? null : parsePublicVariables(text);
     } catch (error) {
       warn(
         `The variables in ${file} are not passed to the build. ${ClusterError.is(error) ? error.message : "It can't be read."}`,
@@ -52,14 +52,14 @@ export async function readPublicFiles(
   return files;
 }
 
-export const joinPublicFiles = (files: PublicFiles): Values =>
+export const joinPublicFiles = (files: PublicFiles): Variables =>
   Object.fromEntries(Object.values(files).flatMap((values) => Object.entries(values ?? {})));
 
 /**
  * Fills in the references of the variables from files, and adds the configuration's public variables, which win. A variable is left out if it
  * refers to a name that is not public or has no value, or if it grows beyond `maxLength`.
  */
-export function resolvePublicValues(fromFiles: Values, config: Values, maxLength: number): Values {
+export function resolvePublicVariables(fromFiles: Variables, config: Variables, maxLength: number): Variables {
   const known = new Map<string, string | undefined>(Object.entries(config).filter(([name]) => isPublicName(name)));
   const resolve = (name: string): string | undefined => {
     if (known.has(name) || !isPublicName(name)) return known.get(name);

@@ -6,11 +6,11 @@ import { AgentError } from '../../errors';
 
 type Linked = Pick<AppRecord, 'redis'>;
 
-export const redisValuesOf = ({ redis }: Linked): ReleaseData['config'] =>
+export const redisVariablesOf = ({ redis }: Linked): ReleaseData['config'] =>
   redis?.url === undefined ? {} : { [REDIS_VARIABLE]: redis.url };
 
 /** @throws AgentError invalidInput */
-export function checkRedisValue(app: AppRecord, values: Readonly<Record<string, string | null>>): void {
+export function checkRedisVariable(app: AppRecord, values: Readonly<Record<string, string | null>>): void {
   if (app.redis?.url !== undefined && Object.hasOwn(values, REDIS_VARIABLE))
     throw new AgentError(
       'invalidInput',

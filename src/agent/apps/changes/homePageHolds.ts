@@ -8,7 +8,7 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { VISIT_SECONDS } from '../../../core/deploy/release/deployNotes';
 import { PROBE_AGENT } from '../../../core/model/apps/traffic';
-import type { Container } from '../../../protocol';
+import { PORTS, type Container } from '../../../protocol';
 import type { Agent } from '../agent';
 import { LABEL, listContainers } from '../../docker/containers';
 import { HOLD_PATH } from '../../../protocol/router';
@@ -37,7 +37,17 @@ export function parseHold(line = ''): { readonly status?: number } | undefined {
 
 /** The status of / at one process, after the redirects that stay at `host`. Undefined if there is no answer. */
 export async function askHomePage(address: string, port: number, host: string): Promise<number | undefined> {
-  const headers = { host, 'user-agent': PROBE_AGENT, accept: 'text/html,*/*', 'x-forwarded-proto': 'https' };
+  // A page may fail without a header that browsers or the router always send.
+  const headers = {
+    host,
+    'user-agent': PROBE_AGENT,
+    accept: 'text/html,*/*',
+    'accept-language': 'en-US,en;q=0.9',
+    'x-forwarded-for': address,
+    'x-forwarded-host': host,
+    'x-forwarded-port': PORTS.https,
+    'x-forwarded-proto': 'https',
+  };
   const options = { headers, idleMs: VISIT_SECONDS * SECOND, signal: AbortSignal.timeout(VISIT_SECONDS * SECOND) };
   async function follow(url: URL, redirects: number): Promise<number> {
     const reply = await open({ host: address, port }, url.pathname + url.search, options);

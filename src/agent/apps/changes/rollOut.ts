@@ -246,7 +246,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const hold = slow && (await homePage?.judge(slow));
     if (hold?.status !== undefined)
       throw await unhealthy(
-        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. ${areWorkersHeld ? 'The workers were not replaced meanwhile, so a page that needs the new ones cannot pass. ' : ''}To release it anyway, turn its health check off, or use -o force in a push. In a terminal, --force does the same, but also lets the change erase files.`,
+        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. ${areWorkersHeld ? 'The workers were not replaced meanwhile, so a page that needs the new ones cannot pass. ' : ''}To release it anyway, turn its health check off, or use -o force in a push or "force": true in a script. In a terminal, --force does the same, but also lets the change erase files.`,
         slow,
       );
     if (hold !== undefined) starting = new Durations();

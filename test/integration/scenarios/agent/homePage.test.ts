@@ -19,7 +19,10 @@ import { FakeCluster, UNREAD_STREAM } from '../../../unit/agent/fakes/fakeCluste
 import { FakeUpdater, labelOf, replyOf, type Process } from './fakes/fakeUpdater';
 
 /** A status, the target of a redirect, or no answer. `seconds`: since the process began to start. */
-type Page = (version: number, request: { path: string; seconds: number }) => number | string | undefined;
+type Page = (
+  version: number,
+  request: { path: string; seconds: number; headers?: object | undefined },
+) => number | string | undefined;
 const BROKEN: Page = (version) => (version === 2 ? 500 : 200);
 
 const versionOf = (process: Process): number => Number(labelOf(process, LABEL.version));
@@ -61,7 +64,8 @@ async function withShop(t: TestContext, page: Page) {
     const process = swarm.processes.find((each) => 'port' in target && swarm.portOf(each) === target.port);
     if (process !== undefined) {
       shop.requests++;
-      const answer = shop.page(versionOf(process), { path, seconds: (Date.now() - process.startsAt) / 1000 });
+      const seconds = (Date.now() - process.startsAt) / 1000;
+      const answer = shop.page(versionOf(process), { path, seconds, headers: options.headers });
       if (typeof answer === 'string') return replyOf('', 302, { location: answer });
       if (answer !== undefined) return replyOf('', answer);
       await sleep(options.idleMs ?? 0);
@@ -151,11 +155,20 @@ describe('A change that breaks the home page', () => {
 
   it('says that the workers were held, and how to skip the check', async (t) => {
     const shop = await withShop(t, BROKEN);
-    await assert.rejects(shop.set(), /workers were not replaced.*-o force/);
+    await assert.rejects(shop.set(), /workers were not replaced.*-o force.*"force": true/);
   });
 });
 
 describe('A change goes on', () => {
+  it('if its home page needs a header that every request of a visitor has', async (t) => {
+    const needed = ['accept-language', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-port', 'x-forwarded-proto'];
+    const shop = await withShop(t, (version, { headers = {} }) =>
+      version === 1 || needed.every((name) => name in headers) ? 200 : 500,
+    );
+    await shop.set();
+    assert.deepEqual([shop.serving(), shop.warnings], ['2,2,2', '']);
+  });
+
   const pages: Record<string, Page> = {
     'if the app needs 30 seconds to get ready': (version, { seconds }) => (version === 2 && seconds < 38 ? 500 : 200),
     'after status 503': (version) => (version === 2 ? 503 : 200),

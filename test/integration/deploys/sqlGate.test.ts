@@ -123,6 +123,20 @@ describe('SQL that differs from the database stops no release', () => {
     assert.equal(await push(await deployWithSql(t, { ...SCHEMA, ...PHONE })), '');
   });
 
+  for (const version of ['this version', 'version 0.10.0'])
+    it(`if it is edited sample data that ${version} has left out, but an edited migration does`, async (t) => {
+      const rows = (id: number): Files => ({ 'seeds/01_demo.sql': `INSERT INTO users VALUES (${id});` });
+      const site = await deployWithSql(t, { ...SCHEMA, ...PHONE, ...rows(1) });
+      if (version !== 'this version')
+        site.database.record = site.database.record.filter((line) => !line.includes('accepted'));
+      for (const id of [2, 3]) {
+        site.computer.write(rows(id));
+        assert.deepEqual([await push(site), site.applied], ['', []]);
+      }
+      site.computer.write({ 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN mail text;' });
+      assert.match(await push(site), /002_phone\.sql/);
+    });
+
   it('if version 0.10.0 has released it, but the next difference does', async (t) => {
     const site = await deployWithSql(t, SCHEMA);
     site.computer.write(BOTH);

@@ -92,14 +92,18 @@ function compare({ tables, app }: Judged, lines: readonly string[]) {
     const isWatched = isOfInit(tables, each) || (isNumbered(each) && each.hash !== SKIPPED_HASH);
     return before !== undefined && !isOpen && isWatched && !isSame(each, before);
   }
+  // Sample data that "init" should not cover counts only when it is new.
+  const isSample = ({ file }: SqlFileHash): boolean =>
+    tables.notes?.some((note) => note.file === file && note.doubt === 'unlisted' && note.entry === undefined) === true;
+  const isAmong = (olds: readonly SqlFileHash[], each: SqlFileHash): boolean =>
+    olds.some((old) => isSame(each, old) || (old.file === each.file && isSample(each)));
   const isKnown = accepted.some(({ file }) => file === KNOWS_ACCEPTED.file);
-  const predates = (each: SqlFileHash): boolean =>
-    !isKnown && (released.length === 0 || released.some((old) => isSame(each, old)));
+  const predates = (each: SqlFileHash): boolean => !isKnown && (released.length === 0 || isAmong(released, each));
   const differing = files.filter(
     (each) =>
       !stepNames.has(each.file) &&
       (hasChanged(each) || (isNumbered(each) && lacking.has(each.file))) &&
-      !accepted.some((old) => isSame(each, old)),
+      !isAmong(accepted, each),
   );
   const left = differing.filter((each) => !predates(each));
   return {

@@ -27,6 +27,8 @@ const PART_OF_ADDRESS =
   /(?:HOSTS?|SERVERS?|ADDR(?:ESS)?|ENDPOINT|SOCKET|UR[LI]|DSN|PORT|NAME|USER|DATABASE|DB|SCHEMA|PATH|FILE|CONNECTION|STRING)$/i;
 /** Any other scheme may be that of a store. */
 const NO_STORE = /^(?:https?|wss?|smtps?|smtp\+\w+|imaps?|ldaps?|socks\w*|grpcs?)$/i;
+/** These may have the scheme of a mobile app, or that of a mail service. */
+const NAMES_NO_STORE = /(?:ORIGINS?|(?:REDIRECT|CALLBACK|MAILER)_(?:UR[LI]S?|DSN))$/i;
 const URL_PARTS = /^([\w+:.-]+):\/\/(?:([^:@/]*)(?::[^/]*)?@)?([^?;]*)/;
 /** In a connection string, or in the query of a URL. */
 const PLACE_OPTION =
@@ -37,8 +39,10 @@ export function addressIn(name: string, value: string): string | undefined {
   const isOfStore = leadsToData(name, value) || (OTHER_STORE.test(name) && !isSwitch(value) && !/^[01]?$/.test(value));
   const options = [...value.matchAll(PLACE_OPTION)].map(([, option]) => option).sort();
   const [, scheme, user = '', place] = URL_PARTS.exec(value) ?? [];
-  if (scheme !== undefined) return isOfStore || !NO_STORE.test(scheme) ? [user, place, ...options].join() : undefined;
-  if (!isOfStore) return undefined;
+  if (scheme !== undefined && !isOfStore && (NO_STORE.test(scheme) || NAMES_NO_STORE.test(name))) return undefined;
+  // A Redis has the same keys for every user, and its URL may have only the password there.
+  if (scheme !== undefined) return [/^rediss?$/.test(scheme) ? '' : user, place, ...options].join();
+  if (!isOfStore || /PASS(?:WORD)?$/i.test(name)) return undefined;
   if (options.length > 0) return options.join();
   return PART_OF_ADDRESS.test(name) || DATA_VALUE.test(value) ? value : undefined;
 }

@@ -58,9 +58,9 @@ export function describeGaps(agent: Pick<Agent, 'view' | 'peers'>): string | und
   });
   const apps = [...new Set(reported.flatMap(({ oldProcesses }) => oldProcesses))].sort();
   const sentences = [
-    older.length > 0 && `An older agent on ${joinNames(older)} lets all calls through. Run Update Nodes.`,
+    older.length > 0 && `An older agent on ${joinNames(older)} lets all calls through. Run Repair Cluster.`,
     apps.length > 0 &&
-      `Processes of ${joinNames(apps)} have run since before the update, and could pose as another app. Restart or deploy ${apps.length === 1 ? 'that app' : 'those apps'}.`,
+      `Processes of ${joinNames(apps)} have run since before the update, and could pose as another app. Deploy ${apps.length === 1 ? 'that app' : 'those apps'} again, or run "deis ps:restart -a APP".`,
     ...reported.map(
       ({ hostname, problem }) =>
         problem !== undefined && `${hostname} does not isolate its apps, because ${problem}. Run Repair Cluster.`,

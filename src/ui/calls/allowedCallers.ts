@@ -102,7 +102,8 @@ export function describeCallers(callers: AppCallers | undefined) {
     name: 'allowedCallers',
     label: 'Allowed callers',
     description: callers === undefined ? 'all apps' : value + (gaps.length > 0 ? ' (isolation is incomplete)' : ''),
-    detail: callers === undefined ? 'The agents are too old to isolate sites. Run Update Nodes.' : (gaps[0] ?? detail),
+    detail:
+      callers === undefined ? 'The agents are too old to isolate sites. Run Repair Cluster.' : (gaps[0] ?? detail),
     isDefault: allowed.length === 0,
   } as const;
 }

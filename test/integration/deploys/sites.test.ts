@@ -373,7 +373,10 @@ describe('The setting Allowed callers', () => {
     const warning = async () => (await set('shop', { allowedCallers: [] })).warning ?? '';
     assert.equal(await warning(), '');
     await report({ agentVersion: 10 });
-    assert.match(await warning(), /^Isolation is incomplete\. An older agent on \S+ lets all calls through/);
+    assert.match(
+      await warning(),
+      /^Isolation is incomplete\. An older agent on \S+ lets all calls through\. Run Repair Cluster\./,
+    );
     await report({ isolationGaps: { oldProcesses: ['blog'], problem: 'it has no rules' } });
     assert.match(await warning(), /Processes of blog have run since before the update.*because it has no rules/);
   });

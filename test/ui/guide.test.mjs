@@ -10,6 +10,7 @@ import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
 import { storySteps } from './storySteps.mjs';
+import { packageExtension } from './vsix.mjs';
 
 const VIEW = 'Clusters';
 
@@ -25,7 +26,7 @@ const screenSays = (text) => page.locator('.terminal-wrapper.active .xterm-rows'
 describe("The guide's story on the practice cloud", { timeout: 15 * 60_000 }, () => {
   before(async () => {
     const settings = { 'deis.practice.speed': 600, 'chat.disableAIFeatures': false };
-    window = await launch({ ...NEWEST, extension: ROOT, settings, viewport: { width: 1440, height: 900 } });
+    window = await launch({ ...NEWEST, vsix: packageExtension(), settings, viewport: { width: 1440, height: 900 } });
     ({ page } = window);
     await ui.openContainer(page, 'Deis');
   });

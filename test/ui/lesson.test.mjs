@@ -19,6 +19,7 @@ import { choose, command, guideHasTicked, press, readGuide, type } from './lesso
 import { startLocalAccount, TOKEN } from './localAccount.mjs';
 import * as ui from './recipes.mjs';
 import { storySteps } from './storySteps.mjs';
+import { packageExtension } from './vsix.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
@@ -59,7 +60,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     // Slow enough to see that a running setup is not a cluster.
     const settings = { 'workbench.colorTheme': 'Default Dark Modern', 'deis.practice.speed': 20 };
     window = await launch({
-      extension: ROOT,
+      vsix: packageExtension(),
       home: account.home,
       settings,
       viewport: { width: 1360, height: 900 },

@@ -1,22 +1,18 @@
 /** Takes the guide's steps one by one with the packaged extension: once from the palette, and once in an SSH terminal. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
-import { copyCheckout } from './checkout.mjs';
 import { saveWindow } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
 import { storySteps } from './storySteps.mjs';
+import { packageExtension } from './vsix.mjs';
 
 const VIEW = 'Clusters';
 
 const steps = storySteps();
 const { storyStep } = steps;
-let folder;
 let window;
 let page;
 const row = (label) => ui.treeRow(page, VIEW, label);
@@ -64,9 +60,7 @@ async function typeShown(start) {
 
 describe("The guide's steps one by one", { timeout: 40 * 60_000 }, () => {
   before(async () => {
-    folder = copyCheckout(fs.mkdtempSync(path.join(os.tmpdir(), 'deis-steps-')));
-    execFileSync(process.execPath, ['scripts/build/package.mjs'], { cwd: folder });
-    const vsix = path.join(folder, 'deis-cheap-cluster.vsix');
+    const vsix = packageExtension();
     window = await launch({ vsix, settings: { 'deis.practice.speed': 600 }, viewport: { width: 1440, height: 1000 } });
     ({ page } = window);
     await ui.openContainer(page, 'Deis');
@@ -74,7 +68,6 @@ describe("The guide's steps one by one", { timeout: 40 * 60_000 }, () => {
   after(async () => {
     if (steps.hasFailed) await page.screenshot({ path: path.join(ROOT, 'test-results/screenshots/steps-failed.png') });
     await window?.close();
-    fs.rmSync(folder, { recursive: true, force: true });
   });
 
   storyStep('Step by step ends with etcd and fleet, and the cluster is not called broken after a reload', async () => {

@@ -9,15 +9,18 @@ import { sqlAsApp } from '../rig/database';
 import { runSteps } from '../rig/steps.mjs';
 import { context, type OpenCluster } from '../rig/window';
 import { destroyAfter, openBuildCluster } from './cluster';
+import { watchFiles } from './ordinaryUse';
 
 async function deploySvelteKit(t: TestContext, cluster: OpenCluster): Promise<void> {
   destroyAfter(t, cluster, 'tasks');
   const folder = await generated(t, 'svelte');
   const address = await deployPlan(cluster, 'tasks', folder);
+  const assertNoRefusal = await watchFiles(cluster, 'tasks');
   assert.equal(await visit(`${address}/rows`), '200 0 rows');
   await assertNoWarning(cluster, 'tasks');
 
   assert.equal(await visit(`${address}/rows`, undefined, 'PUT'), '200 stored');
+  await assertNoRefusal();
   edit(`${folder}/src/lib/server/db/schema.ts`, /\ttitle: .*\n/, '');
   edit(`${folder}/src/routes/rows/+server.js`, "{ title: 'one' }", '{}');
   assert.match(await assertSmallChange(cluster, 'tasks', folder), /The schema has changed.*Run Command in App/);
@@ -30,7 +33,9 @@ async function deployNext(t: TestContext, cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
   const folder = await generated(t, 'next');
   const address = `${await deployPlan(cluster, 'next', folder)}/rows`;
+  const assertNoRefusal = await watchFiles(cluster, 'next');
   assert.match(await visit(address), /^200 [^]*\b0 rows/);
+  await assertNoRefusal();
   await assertNoWarning(cluster, 'next');
   const [{ version } = assert.fail()] = (await operator.apps.readDetails(id, 'next', context.signal)).releases;
 

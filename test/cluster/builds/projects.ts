@@ -8,6 +8,7 @@ import { sqlAsApp } from '../rig/database';
 import { nodesOf } from '../rig/nodes';
 import type { OpenCluster } from '../rig/window';
 import type { Lock } from './locks';
+import { watchFiles } from './ordinaryUse';
 import { copyProject } from './realPackages';
 
 export interface DeployedProject {
@@ -59,6 +60,8 @@ export const inProcess = (project: DeployedProject, script: string): Promise<str
 export async function deployAndCheck(cluster: OpenCluster, { name, lock, checks }: Project): Promise<void> {
   let output = '';
   const address = await deployPlan(cluster, name, await copyProject(name, lock), (text) => (output += text));
+  const assertNoRefusal = await watchFiles(cluster, name);
   for (const check of checks) await check({ cluster, app: name, address, output });
+  await assertNoRefusal();
   await assertNoWarning(cluster, name);
 }

@@ -13,6 +13,7 @@ import { deploy, destroyApps, folderOf, visit } from '../apps/apps';
 import { deployPlan, runPlan } from '../deploy/firstDeploy';
 import { deployWritten, fixturePath } from '../deploy/written';
 import { openBuildCluster } from './cluster';
+import { watchFiles } from './ordinaryUse';
 
 const SECRETS = {
   '.env': 'TOKEN=secret',
@@ -79,6 +80,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     const release = (name: string) => deployWritten(cluster, 'chat', withPackages('chat', { 'release.txt': name }));
     const address = await release('first');
     await cluster.operator.apps.setSettings(cluster.id, 'chat', { stickySessions: true }, context);
+    const assertNoRefusal = await watchFiles(cluster, 'chat');
     await eventually(async () => {
       for (let turn = 0; turn < 10; turn++) assert.ok((await open(address)).resume().headers['set-cookie']);
     });
@@ -95,6 +97,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
       ...new Set(await Promise.all(clients.map((client) => client.timeout(30_000).emitWithAck('say', words)))),
     ];
     assert.deepEqual([await say('hello').catch(String), errors], [['first heard hello'], []]);
+    await assertNoRefusal();
 
     const slow = await open(`${address}/slow`, {}, 'POST');
     const [answer] = await Promise.all([text(slow).catch(String), release('second')]);
@@ -111,6 +114,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
       'public/assets/team-Lynn-Fry.jpg': '',
     });
     const address = await deployWritten(cluster, 'vite', { ...project, values: { VITE_API: 'https://api.test' } });
+    const assertNoRefusal = await watchFiles(cluster, 'vite');
     const page = await visit(address);
     assert.equal(await visit(`${address}/users/7`), page);
     assert.equal(`200 ${await text(await open(`${address}/users/ada.king`, { accept: 'text/html' }))}`, page);
@@ -124,11 +128,14 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     assert.equal(copied.resume().headers['cache-control'], 'no-cache');
     runInNewContext(await text(script), { document });
     assert.equal(document.title, 'https://api.test shop');
+    await assertNoRefusal();
   });
 
   it('Flask answers, and has no .env', async () => {
     const address = await deployWritten(cluster, 'flask', { files: { ...FLASK, ...SECRETS } });
+    const assertNoRefusal = await watchFiles(cluster, 'flask');
     assert.equal(await visit(address), '200 flask 42 False');
+    await assertNoRefusal();
   });
 
   it('a program without a port is offered to run as a worker', async () => {
@@ -142,6 +149,8 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     await assert.rejects(deployPlan(cluster, 'bot', folder), { fix });
     await operator.apps.setSettings(id, 'bot', { commands: [`worker: ${fix.command}`] }, context);
     assert.ok((await deploy(cluster, 'bot', { kind: 'docker', folder, counts: { web: 0, worker: 1 } })).hasOnlyWorkers);
+    const assertNoRefusal = await watchFiles(cluster, 'bot');
+    await assertNoRefusal();
     const [again] = await runPlan(
       cluster,
       'bot',
@@ -157,6 +166,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
       files: { ...PAGES, ...SECRETS, 'assets/index-Bq3xT9aK.js': 'go();'.repeat(99) },
       values: { PORT: '5000' },
     });
+    const assertNoRefusal = await watchFiles(cluster, 'pages');
     const served = { '': 'static 42', '.well-known/a.txt': 'known', about: 'about', 'guide/': 'guide' };
     for (const [name, page] of Object.entries(served)) assert.equal(await visit(`${address}/${name}`), `200 ${page}`);
     for (const name of ['Dockerfile', '.dockerignore', '.env', 'a/prod.env', '.git/config', 'a/', 'missing'])
@@ -174,5 +184,6 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     const script = await open(`${address}/assets/index-Bq3xT9aK.js`, { 'accept-encoding': 'gzip', via: '1.1 cdn' });
     assert.equal(script.resume().headers['content-encoding'], 'gzip');
     assert.equal(await text(await open(address, { cookie: `a=${'b'.repeat(32_000)}` })), 'static 42');
+    await assertNoRefusal();
   });
 });

@@ -22,6 +22,7 @@ import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import { createAsk } from '../../../src/core/operations/ask';
 import { OperationRunner } from '../../../src/core/operations/operationRunner';
 import type { OperatorParts } from '../../../src/core/operations/operatorParts';
+import { createRestoreOperations } from '../../../src/core/restore/restoreOperations';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { streamChange } from '../../../src/platforms/swarm/apps/agentApps';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
@@ -30,7 +31,7 @@ import type { Command, Services } from '../../../src/ui/calls/services';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { readCall, Target } from '../../../src/ui/target';
 import { answeredList } from '../../answeredList';
-import { DOMAIN, GIT_KEY, type MemoryCluster } from './memoryCluster';
+import { DOMAIN, GIT_KEY, PRIVATE_ADDRESS, type MemoryCluster } from './memoryCluster';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createPlanner } from '../../../src/planner/createPlanner';
 
@@ -104,7 +105,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     log: LOG,
     observer: { snapshots: () => [], onDidChange: () => ({ dispose: ignore }), refresh: async () => undefined },
   };
-  const node = { name: 'node-1', publicAddress: 'node-1', hostKeys: [''] };
+  const node = { name: 'node-1', publicAddress: 'node-1', privateAddress: PRIVATE_ADDRESS, hostKeys: [''] };
   const journal = { data: { spec: { provider: 'local', instances: 1 }, nodes: [node], steps: [], domain: DOMAIN } };
   const operations = {
     beside: (_: string, signal: AbortSignal, work: (signal: AbortSignal) => unknown) => work(signal),
@@ -141,6 +142,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
     runner,
     ...areas,
     git: createGitOperations(all, apps.create),
+    backups: createRestoreOperations(all),
     deploys: createDeployOperations(all, { ...areas, planner: createPlanner(folderReader) } as never),
     refresh: async () => undefined,
     lessons: { reach: ignore },

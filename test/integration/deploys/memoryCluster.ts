@@ -25,10 +25,13 @@ import type { AppWarning } from '../../../src/core/model/apps/checks';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { CALLS, STREAMS, VERSION, type AgentEvent } from '../../../src/protocol';
+import type { DatabaseStatus } from '../../../src/protocol/database/server';
 import { FakeCluster } from '../../unit/agent/fakes/fakeCluster';
 
 export const GIT_KEY = 'SHA256:key';
 export const DOMAIN = 'example.test';
+/** That of the first node, where the extension needs an IPv4 address. */
+export const PRIVATE_ADDRESS = '192.0.2.1';
 
 /** A file of this name makes a build fail. */
 export const BROKEN = 'broken';
@@ -68,6 +71,8 @@ export class MemoryCluster {
   losesLeaderAt: string | undefined;
   /** What the look after a deploy finds, and what an old agent finds before one. */
   warnings: AppWarning[] = [];
+  /** What the status says about the database server. */
+  database: DatabaseStatus | undefined;
   #next: { readonly name: string; readonly app: string | undefined; readonly work: () => unknown } | undefined;
   readonly #images = new Map<string, Image>();
   #queue: Promise<unknown> = Promise.resolve();
@@ -214,6 +219,7 @@ export class MemoryCluster {
       parts: { docker: true, router: true, registry: true, agent: true },
       containers: [],
       missingImages: 0,
+      database: this.database,
       disk: { freeBytes: 9e9, totalBytes: 1e10 },
     };
   }

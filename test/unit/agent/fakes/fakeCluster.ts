@@ -99,14 +99,14 @@ export class FakeCluster {
   formerLeader: FakeNode | undefined;
   /** The requests to Docker that change something, as `POST /configs/create`. */
   readonly writes: string[] = [];
-  readonly #system: FakeSystem<FakeNode>;
+  readonly system: FakeSystem<FakeNode>;
   readonly #interceptors = new Map<RegExp, Interceptor>();
 
   /** The addresses of the nodes are `prefix` and a digit. */
   constructor(test: TestContext, prefix = 'node-') {
     this.nodes = [new FakeNode(`${prefix}1`), new FakeNode(`${prefix}2`), new FakeNode(`${prefix}3`)];
-    this.#system = new FakeSystem(test);
-    this.#system.replace(transport, 'send', (node, target: Target, path: string, options: RequestOptions) =>
+    this.system = new FakeSystem(test);
+    this.system.replace(transport, 'send', (node, target: Target, path: string, options: RequestOptions) =>
       this.#send(node, target, path, options),
     );
     for (const { address } of this.nodes)
@@ -116,14 +116,14 @@ export class FakeCluster {
   /** Starts on each node the loop that reads Swarm, and then the loops under test. */
   async start(startLoops: (agent: Agent, node: FakeNode) => unknown = () => undefined): Promise<void> {
     for (const node of this.nodes)
-      this.#system.on(node, () => repeat('cluster', 2 * SECOND, () => node.agent.view.refresh()));
+      this.system.on(node, () => repeat('cluster', 2 * SECOND, () => node.agent.view.refresh()));
     await this.pass(0);
-    for (const node of this.nodes) await this.#system.on(node, () => startLoops(node.agent, node));
+    for (const node of this.nodes) await this.system.on(node, () => startLoops(node.agent, node));
   }
 
   /** Runs `work` on a node. Time stands still, unless the test lets it pass. */
   on<T>(node: FakeNode, work: (agent: Agent) => T): T {
-    return this.#system.on(node, () => work(node.agent));
+    return this.system.on(node, () => work(node.agent));
   }
 
   /** Runs `work` on a node, and lets time pass until it has ended. */
@@ -136,11 +136,11 @@ export class FakeCluster {
   }
 
   pass(seconds: number): Promise<void> {
-    return this.#system.pass(seconds);
+    return this.system.pass(seconds);
   }
 
   async until(isDone: () => boolean): Promise<void> {
-    await this.#system.pass(600, isDone);
+    await this.system.pass(600, isDone);
     assert.ok(
       isDone(),
       `Not within ten minutes: ${String(isDone)}\n${this.nodes.flatMap(({ log }) => log).join('\n')}`,

@@ -15,7 +15,7 @@ import { readConsent, readHistory } from './history';
 import { describeOtherRemotes } from './otherApps';
 import { packCommit, type CheckedOut, type PackedCommit } from './packCommit';
 import { answerForPush } from './pushedSql';
-import type { Arrival, DeployRequest, PushedApp } from './requests';
+import { PACKED_FIELDS, type Arrival, type DeployRequest, type PushedApp } from './requests';
 
 export interface Push {
   readonly repository: string;
@@ -82,24 +82,13 @@ type Chosen = Pick<DeployRequest, 'arrival' | 'history' | 'appFile'> & Pick<Depl
 
 async function sendArchive(push: Push, app: PushedApp, packed: PackedCommit, chosen: Chosen) {
   const { arrival, history, appFile, port, tables } = chosen;
-  const { publicValues, publicFiles, unreadableFiles, appJson, uploads, schemaHash, scheduler, origin } = packed;
+  const found = Object.fromEntries(PACKED_FIELDS.map((field) => [field, packed[field]]));
   const request: DeployRequest = {
     operation: 'deploy',
     ...push.sender,
     arrival,
     packedFor: app.version,
-    deploy: {
-      port,
-      publicValues,
-      publicFiles,
-      unreadableFiles,
-      appJson,
-      uploads,
-      schemaHash,
-      scheduler,
-      origin,
-      tables,
-    },
+    deploy: { ...found, port, tables },
     history: { ...history, isSubtree: packed.isSubtree },
     consent: readConsent(),
     appFile,

@@ -10,8 +10,20 @@ import { Consent } from '../../protocol/gate';
 import { AppName } from '../../protocol/schemas';
 import { AgentError } from '../errors';
 
-const { port, publicValues, publicFiles, unreadableFiles, appJson, uploads, schemaHash, scheduler, tables, origin } =
-  STREAMS.prepareArchive.input.entries;
+const ARCHIVE_INPUT = STREAMS.prepareArchive.input;
+const { port, origin } = ARCHIVE_INPUT.entries;
+
+/** What packing a commit finds out, and a deploy's request passes on unchanged. */
+export const PACKED_FIELDS = [
+  'publicValues',
+  'publicFiles',
+  'unreadableFiles',
+  'appJson',
+  'uploads',
+  'schemaHash',
+  'scheduler',
+  'origin',
+] as const;
 
 const SENDER = { app: AppName, fingerprint: v.pipe(v.string(), v.maxLength(100)) };
 
@@ -35,18 +47,7 @@ const Deploy = v.object({
   arrival: Arrival,
   /** The version of the app for which the commit was packed. */
   packedFor: v.number(),
-  deploy: v.object({
-    port,
-    publicValues,
-    publicFiles,
-    unreadableFiles,
-    appJson,
-    uploads,
-    schemaHash,
-    scheduler,
-    tables,
-    origin,
-  }),
+  deploy: v.pick(ARCHIVE_INPUT, ['port', 'tables', ...PACKED_FIELDS]),
   history: HistorySchema,
   /** What the push's options allow. */
   consent: Consent,

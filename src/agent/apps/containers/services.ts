@@ -81,24 +81,9 @@ export const listTasks = (filters: Record<string, readonly string[]>): Promise<T
 export const removeService = ({ id }: Service): Promise<void> => removeFromDocker(`/services/${id}`);
 
 /** The services that a record asks for. A type without processes has none. */
-export function serviceTargets({
-  name: app,
-  releases: [release],
-  scale,
-  restarts,
-  folder,
-  pause,
-  modes,
-  settings,
-  checkHost,
-  checkConnects,
-  checkWaits,
-  checkLingers,
-  checkAsks,
-  database,
-  furtherDatabases,
-  redis,
-}: AppRecord): ServiceTarget[] {
+export function serviceTargets(record: AppRecord): ServiceTarget[] {
+  const { name: app, releases, scale, restarts, folder, pause, modes } = record;
+  const [release] = releases;
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
   return Object.entries(runningScale(scale, modes))
@@ -112,17 +97,7 @@ export function serviceTargets({
       version: release.version,
       ...(folder && { folder: mountedFolder({ folder, pause }) }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: {
-        settings,
-        checkHost,
-        checkConnects,
-        checkWaits,
-        checkLingers,
-        checkAsks,
-        database,
-        furtherDatabases,
-        redis,
-      },
+      choices: record,
     }));
 }
 

@@ -87,7 +87,7 @@ describe('The commands for databases', () => {
     for (const { text } of shown.slice(0, 3)) assert.match(text, /shop on deis/);
   });
 
-  it('Add Database asks for additional names once the app has a database, and takes them from a program', async () => {
+  it('Add Database asks for additional names once the app has a database, and takes them from a script', async () => {
     plan = { ...NEW, existing: 'attached' };
     stub(answerBoxes('cache, queue cable'));
     await run('add');

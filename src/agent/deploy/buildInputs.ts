@@ -1,4 +1,4 @@
-/** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
+/** Hands an app's variables to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { buildHider, proxyHider } from '../../core/hiding/hideInBuild';
 import { resolvePublicVariables } from '../../core/deploy/source/publicVariables';
@@ -99,7 +99,7 @@ export function withProxy(inputs: BuildInputs, proxy: Variables): BuildInputs {
 
 /**
  * Keeps a git key for one app away from the others. Apps that mount a cache at the same path would share it, and a frontend from
- * `# syntax=` can mount any cache whose name it knows. Buildx would also run git as root, with values such as GIT_TRACE in its environment.
+ * `# syntax=` can mount any cache whose name it knows. Buildx would also run git as root, with variables such as GIT_TRACE in its environment.
  */
 export function withIsolation(inputs: BuildInputs, app: string, clusterSecret: string): BuildInputs {
   const caches = createHmac('sha256', clusterSecret).update(`build cache ${app}`).digest('hex').slice(0, 32);

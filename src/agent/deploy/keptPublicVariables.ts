@@ -1,4 +1,4 @@
-/** Git mostly ignores .env files, so a release keeps their public values for a push and for another clone. */
+/** Git mostly ignores .env files, so a release keeps their public variables for a push and for another clone. */
 import { hashOf } from '../../core/model/hash';
 import { hostIn, isLocal } from '../../core/deploy/env/hosts';
 import { joinPublicFiles, type PublicFiles } from '../../core/deploy/source/publicVariables';

@@ -26,7 +26,7 @@ export async function withSourceVersion(
   return {
     ...inputs,
     dockerfile: isWanted ? declared : inputs.dockerfile,
-    // The last flag counts, so a build value of that name wins.
+    // The last flag counts, so a build-time variable of that name wins.
     flags: [`--build-arg=${NAME}=${commit.id}`, ...inputs.flags],
   };
 }

@@ -10,7 +10,7 @@ const BEFORE_COMMAND = /^\s*RUN\s+(?:--\S+\s+)*(?=[\w./(])/i;
 export const buildsPage = ({ name, rest }: Instruction): boolean =>
   name === 'RUN' && /\b(?:build|generate)(?!-)\b/.test(rest);
 
-/** Sets the public and the internal addresses among `values` in the steps that build the page. An added ARG would move the line numbers. */
+/** Sets the public and the internal addresses among `values` in the steps that build the front end. An added ARG would move the line numbers. */
 export function withAddresses(
   dockerfile: string,
   instructions: readonly Instruction[],

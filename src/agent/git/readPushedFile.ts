@@ -42,7 +42,7 @@ async function read(
   const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
   const isDropped = site !== undefined && site !== name && app.key === file.apps[0]?.key;
   if (hadFile && isDropped) warn(describeDropped(name, site));
-  // The repository may have further apps, such as one from Dockerfile.docs.
+  // The repository may have other apps, such as one from Dockerfile.docs.
   if (isDropped || (running !== undefined && !isSameBuild && !hadFile)) return undefined;
   if (build === undefined)
     throw new AgentError(

@@ -1,5 +1,5 @@
 /**
- * A deploy fills in http:// if the certificate is late. After a redirect to HTTPS, browsers would block the pages' calls to that address.
+ * A deploy fills in http:// if the certificate is late. After a redirect to HTTPS, browsers would block the front end's calls to that address.
  * So the name's first redirect waits for those variables. Once it has begun, nothing holds it again.
  */
 import { refersToAddress } from '../../core/deploy/file/references';

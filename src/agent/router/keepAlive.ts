@@ -7,7 +7,7 @@ import { RUN_FOLDER } from '../system/files';
 import { MINUTE } from '../system/timing';
 import type { Routing } from './routes';
 
-/** The other half is for the visitors who come until the next look. */
+/** The other half is for the visitors who come until the next check. */
 const CROWD = MAX_CONNECTIONS / 2;
 /** With the long time, this many connections would become half a crowd. */
 const FEW = (CROWD / 2) * (IDLE_SECONDS.short / IDLE_SECONDS.long);

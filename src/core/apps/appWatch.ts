@@ -118,7 +118,7 @@ export class AppWatch extends ClusterPoller {
     if (!signal.aborted && stateOf(known) !== before) this.deps.onDidChange();
   }
 
-  /** A certificate may come long after the values that have its address. Only the names are kept, because values may be secrets. */
+  /** A certificate may come long after the variables that have its address. Only the names are kept, because values may be secrets. */
   async #withPlainValues(run: PlatformRun, cluster: ClusterSnapshot, apps: readonly App[]): Promise<readonly App[]> {
     const hosts = secureHostsOf(apps);
     if (hosts.length === 0) return apps;

@@ -16,7 +16,7 @@ const ADDRESSES = [
 /** The app compares the hosts in these variables with others, and does not connect to them. */
 const HOST_LIST = /ALLOWED|TRUSTED|CORS|NO_PROXY/i;
 
-/** Warns of values that work only on the developer's computer. It gives only their names, because values may be secrets. */
+/** Warns of variables that work only on the developer's computer. It gives only their names, because values may be secrets. */
 export function localhostWarning(values: ConfigChanges): string | undefined {
   const names = Object.entries(values)
     .filter(([name, value]) => value !== null && !HOST_LIST.test(name) && ADDRESSES.some((form) => form.test(value)))

@@ -64,7 +64,7 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       await ensurePossible(id, authority, signal);
       await change(id, signal, (https, run) => https.enable(run, authority));
     },
-    /** The app's values that need https://, with their new texts. */
+    /** The app's variables that need https://, with their new texts. */
     async findHttpVariables(id: string, app: string, signal: AbortSignal): Promise<Record<string, string>> {
       const run = await parts.runner.open(id, signal);
       const { apps } = run.platform;

@@ -37,7 +37,7 @@ const vote = v.object({
   isUp: v.boolean(),
   memberId: someText,
   leaderId: someText,
-  /** The number of consecutive checks in which the member had no quorum. It stays at 1 for as long as an election may take. */
+  /** The number of consecutive checks in which the member had no quorum. It stays at 1 for as long as an election may take. The cache stores this name. */
   unhealthyLooks: number,
 });
 

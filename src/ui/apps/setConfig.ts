@@ -11,7 +11,7 @@ import { pathOf } from '../localFiles';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 import { changeVariables, type VariableChanges } from '../calls/changeVariables';
 
-/** Sets or removes values of the app's configuration, its environment variables. */
+/** Sets or removes the app's environment variables. */
 export const setConfig: Command = async (services, call) => {
   if (call.by === 'user' && call.resource !== undefined) {
     const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));

@@ -1,4 +1,4 @@
-/** Releases an app with changed values, and tells the user. */
+/** Releases an app with changed variables, and tells the user. */
 
 import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { ConfigOptions } from '../../core/model/deploys/releaseCommands';

@@ -85,7 +85,7 @@ export class UserApprover implements Approver {
   }
 
   async decide({ refusals, warnings }: Parameters<Approver['decide']>[0], isAhead: boolean): Promise<void> {
-    // A user is also asked if the history leaves a doubt.
+    // A user is also asked if the history is uncertain.
     const found = [...refusals, ...warnings.filter(({ code }) => code === 'staleCommit')];
     for (const [code, { question, advice, button }] of Object.entries(QUESTIONS)) {
       const texts = found.flatMap((each) => (each.code === code ? each.text : []));

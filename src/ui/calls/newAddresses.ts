@@ -1,4 +1,4 @@
-/** After a change of an app's domains, and after Enable HTTPS, offers to update the values that have its address. */
+/** After a change of an app's domains, and after Enable HTTPS, offers to update the variables that have its address. */
 import type { DomainEvent } from '../../core/deploy/addresses/newAddresses';
 import { hasAbility } from '../../core/model/cluster/abilities';
 import { joinNames } from '../../core/model/format';
@@ -30,7 +30,7 @@ const find = ({ plans }: Operator, { id }: ClusterSnapshot, scope: Scope) =>
     plans.findNewAddresses(id, scope.app, eventOf(scope), context),
   );
 
-/** Only the names, because the values may be secrets. Undefined if no value is outdated. */
+/** Only the names, because the values may be secrets. Undefined if no variable is outdated. */
 async function describeOutdated(core: Operator, cluster: ClusterSnapshot, scopes: readonly Scope[]) {
   const outdated: string[] = [];
   for (const scope of scopes)

@@ -1,4 +1,4 @@
-/** A release command that fails must not block a rollback, a restore or a change of values. */
+/** A release command that fails must not block a rollback, a restore or a change of variables. */
 import { type ReleaseOptions, failedInReleaseCommand } from '../../core/model/deploys/releaseCommands';
 import { confirm } from '../dialogs';
 import type { Call } from '../target';

@@ -4,7 +4,7 @@ import { showWarning } from '../dialogs';
 
 const WITHOUT = 'Deploy Without Them';
 
-/** Offers to store the values that the running image has in an .env file. Rejects as a cancel if the user closes the dialog. */
+/** Offers to store the variables that the running image has in an .env file. Rejects as a cancel if the user closes the dialog. */
 export async function askAboutEnvFiles(
   app: string,
   { text, choices }: EnvFileOffer,

@@ -71,7 +71,7 @@ const withSecrets = (questions: DeployQuestions, ask: AskForSecrets): DeployQues
   },
 });
 
-/** The deploy goes on without the values that an app has only in the .env files of its running image. */
+/** The deploy goes on without the variables that an app has only in the .env files of its running image. */
 const withoutEnvFiles = (questions: DeployQuestions): DeployQuestions => ({
   ...questions,
   duringRollout: (where) => ({ ...questions.duringRollout(where), askAboutEnvFiles: () => Promise.resolve({}) }),

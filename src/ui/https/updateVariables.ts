@@ -4,7 +4,7 @@ import { appCommand } from '../calls/frames';
 import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 
-/** Puts https:// into the app's values that name an address of the cluster which has a certificate. */
+/** Puts https:// into the app's variables that name an address of the cluster which has a certificate. */
 export const updateVariables = appCommand({ verb: 'update the variables of' }, async (found, call) => {
   const { core, cluster, app } = found;
   const read = () =>

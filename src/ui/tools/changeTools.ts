@@ -63,7 +63,7 @@ export const setVariables: Tool = async (call) => {
   keepDatabases(app, now, replaced);
   const warnings = await checkChange(found, [{ kind: 'restart', app }], call.signal);
   const set = async () => {
-    // A first deploy may need its values beforehand.
+    // A first deploy may need its variables beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
     const args = { ...whereOf(found), ...skipOf(call), values: Object.fromEntries(entries) };
     const names = joinNames(entries.map(([name]) => name));

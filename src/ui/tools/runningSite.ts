@@ -38,7 +38,7 @@ interface WithReleases {
   readonly releases: readonly { readonly version: number; readonly values: object }[];
 }
 
-/** `needsCode`: a release that only changes values does not count, because it can't replace a deploy that has failed. */
+/** `needsCode`: a release that only changes variables does not count, because it can't replace a deploy that has failed. */
 export function hasNewerRelease(
   now: readonly WithReleases[],
   before: readonly WithReleases[],

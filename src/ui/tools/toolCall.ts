@@ -67,7 +67,7 @@ export function findCluster({ core, args }: ToolCall): ClusterSnapshot {
   );
 }
 
-/** `allowed` are the further arguments. The app need not exist. */
+/** `allowed` are the additional arguments. The app need not exist. */
 export function findApp(call: ToolCall, ...allowed: string[]): FoundApp {
   const app = call.args.allow('cluster', 'app', ...allowed).string('app');
   const cluster = findCluster(call);
@@ -124,7 +124,7 @@ export const readIfExists = (found: FoundApp, signal: AbortSignal) =>
     return undefined;
   });
 
-/** What is known of the values of `found` and of further apps. */
+/** What is known of the values of `found` and of other apps. */
 export async function readApps(found: FoundApp, apps: readonly string[], signal: AbortSignal) {
   const names = [...new Set([found.app, ...apps])];
   return (await Promise.all(names.map((app) => readIfExists({ ...found, app }, signal)))).flatMap((each) => each ?? []);
@@ -137,7 +137,7 @@ export interface Hiding {
   readonly versions: readonly number[];
 }
 
-/** `given` are further values. */
+/** `given` are additional values. */
 export function hidingOf(known: Awaited<ReturnType<typeof readApps>>, given: readonly EnvVariable[]): Hiding {
   const values = known
     .flatMap(({ hiding }): readonly EnvVariable[] => hiding.values)

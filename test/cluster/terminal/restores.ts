@@ -62,7 +62,7 @@ export async function copiesToStaging(t: TestContext, cluster: OpenCluster): Pro
   assert.match(await sqlAsApp(cluster, 'staging', MARK), /old$/);
 }
 
-/** Puts a mark into the further database, and gives a dump that would replace it. */
+/** Puts a mark into the additional database, and gives a dump that would replace it. */
 async function prepare(cluster: OpenCluster, host: string) {
   await sqlAsApp(cluster, 'shop.cache', "CREATE TABLE IF NOT EXISTS untouched AS SELECT 'old' AS note");
   const { stdout: dump, code } = await pipeThrough([...aliasAt(host).command, 'pg:dump', '-a', 'shop'], '');

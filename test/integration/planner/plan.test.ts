@@ -71,7 +71,7 @@ describe('A plan', () => {
     assert.deepEqual((await reading('# key = Rails.application.credentials.jwt')).missing, []);
   });
 
-  it("finds the further databases in Rails' database.yml", async (t) => {
+  it("finds the additional databases in Rails' database.yml", async (t) => {
     const find = async (...lines: string[]) => {
       const { app } = await planOf(t, {
         Gemfile: 'gem "pg"',

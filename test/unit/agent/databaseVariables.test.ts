@@ -154,7 +154,7 @@ describe('A reference to a database', () => {
   });
 });
 
-describe('A further database', () => {
+describe('An additional database', () => {
   it('has names that fit, and that no other database has', () => {
     const ids = ['a', 'a-b', 'a--b', 'a.b', 'a-b.c', 'a--b.c', 'a-b-c', '1.b', `${'a'.repeat(40)}.${'b'.repeat(15)}`];
     assert.deepEqual(ids.map(databaseNameOf).map(databaseIdFrom), ids);

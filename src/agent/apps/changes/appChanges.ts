@@ -1,4 +1,4 @@
-/** The values, settings and numbers of processes that go live together with an image. */
+/** The variables, settings and numbers of processes that go live together with an image. */
 import type { AppChanges } from '../../../core/ports/apps';
 import { settingsOf, withSettings, type AppRecord } from '../../cluster/appRecord';
 import type { Change } from './change';

@@ -70,7 +70,7 @@ async function makeImage(
       event: 'warning',
       text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
     });
-  // Version 0.6.0 of the extension sends only the joined values.
+  // Version 0.6.0 of the extension sends only the joined variables.
   const sent = input.publicFiles ?? { '.env': input.publicValues ?? {} };
   const sender = senderOf(input.commit, stream.by);
   const { notes, warnings, ...kept } = settlePublicFiles(sent, sender, data.build, input.unreadableFiles);

@@ -156,7 +156,7 @@ export function withRestart(app: AppRecord, types: readonly string[]): AppRecord
   return { ...app, restarts: { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } };
 }
 
-/** The values that any deis.jsonc has generated or asked for, and that the app still has. Undefined if there are none. */
+/** The variables that any deis.jsonc has generated or asked for, and that the app still has. Undefined if there are none. */
 export function listFileSecrets({ config, build }: ReleaseData): string[] | undefined {
   const names = Object.keys(config).filter(
     (name) => build?.record?.fields[fieldId('secret', name)] !== undefined || build?.formerSecrets?.includes(name),

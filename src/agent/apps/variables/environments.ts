@@ -25,7 +25,7 @@ export async function readEnvironments(name: string): Promise<Result<'environmen
     version: stored[index]?.version ?? 0,
     values: withDatabase(app, data).config,
   }));
-  // Add Database and Add Redis may have replaced values with which a release has run.
+  // Add Database and Add Redis may have replaced variables with which a release has run.
   const replaced = contents.flatMap(({ config, templates }, index) =>
     Object.entries(config).filter(
       ([key, value]) => templates?.includes(key) !== true && releases[index]?.values[key] !== value,

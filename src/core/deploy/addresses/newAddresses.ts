@@ -128,7 +128,7 @@ export async function findNewAddresses(
     ];
     if (names === undefined && owner !== app && !isUrgent) continue;
     const counts = (name: string, value: string): boolean =>
-      // Without a kept plan, each of the app's own values counts. Elsewhere, a bare name may mean a mail server.
+      // Without a kept plan, each of the app's own variables counts. Elsewhere, a bare name may mean a mail server.
       (names?.includes(name) ?? owner === app) || (isUrgent && (value.includes('://') || LIST_NAME.test(name)));
     const changed = Object.entries(await run.platform.apps.readConfig(run, owner)).flatMap(([name, value]) => {
       const next = counts(name, value) ? withNewAddress(name, value, change) : value;

@@ -1,5 +1,5 @@
 /**
- * Reads the lines of an .env file that become an app's values. Values are hidden once they are set, so a wrong one would stay unseen. A
+ * Reads the lines of an .env file that become an app's variables. Values are hidden once they are set, so a wrong one would stay unseen. A
  * line that programs read in different ways is therefore refused.
  */
 import type { AppRules } from '../../model/apps/appRules';

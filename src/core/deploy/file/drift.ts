@@ -24,6 +24,7 @@ const TITLES: readonly (readonly [kind: FieldKind, title: (name: string) => stri
 
 /** What is needed of a release to name the differences. The settings and the numbers of processes change without a release. */
 export interface FileSummary {
+  /** The names of the variables that the user has overridden. Releases store this key. */
   readonly ownValues: string[];
   readonly fields: Fields;
 }

@@ -1,4 +1,4 @@
-/** The values that the file does not have: those that are generated, and those that the user has given. */
+/** The secrets that the file does not have: those that are generated, and those that the user has given. */
 import { generateSecret, KEY, type Secret } from '../../model/deploys/generatedSecrets';
 import type { NamedApp } from './appFile';
 import type { Difference } from './compare';

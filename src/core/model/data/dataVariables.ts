@@ -1,4 +1,4 @@
-/** The values with which an app reaches a database or a Redis. Without them it would leave its data behind, and the old value can't be read back. */
+/** The variables with which an app reaches a database or a Redis. Without them it would leave its data behind, and the old value can't be read back. */
 
 const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
 const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;

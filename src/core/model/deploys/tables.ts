@@ -18,6 +18,7 @@ export type SqlCaveat = (typeof SQL_CAVEAT_NAMES)[number];
 
 export interface SqlNote {
   readonly file: string;
+  /** The file's caveat, under the name that the protocol gives it. */
   readonly doubt?: SqlCaveat | undefined;
   /** What `sql` in deis.jsonc needs in order to cover the file. */
   readonly entry?: string | undefined;

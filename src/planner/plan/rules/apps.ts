@@ -35,7 +35,7 @@ function keyOf(service: Service | undefined): string {
   return STORES.includes(key) ? `${key}-app` : key;
 }
 
-/** The key of each further app is the name of its service. */
+/** The key of each additional app is the name of its service. */
 export function nameApps({ parts, others }: Layout, decisions: Decisions): App[] {
   const services = parts.flatMap((part) => part.services);
   const allHosts = new Set([...services, ...others].flatMap(({ hosts }) => hosts));

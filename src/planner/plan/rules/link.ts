@@ -54,7 +54,7 @@ function findCommonPrefixes(frontEnd: Routes, api: Routes): string[] {
   return [...[...declared, ...assumed].filter((prefix) => !isStripped(prefix)), ...mounted];
 }
 
-/** The further paths of the API that the front end calls. */
+/** The additional paths of the API that the front end calls. */
 function findCalledPrefixes(frontEnd: Routes, api: Routes, hasCommon: boolean): string[] {
   const proxied = frontEnd.proxies
     .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.routesOnAnyLevel.has(prefix)))

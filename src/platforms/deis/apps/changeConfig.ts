@@ -16,7 +16,7 @@ interface Before {
 /**
  * Makes a release with changed variables. The controller keeps a configuration even if it refuses its release: it checks all processes
  * with it, and merges the next change with it. So a refused change is taken back.
- * Resolves with what is still wrong with the configuration, after a change that only removes or shortens values.
+ * Resolves with what is still wrong with the configuration, after a change that only removes or shortens variables.
  */
 export function changeConfig(
   app: string,

@@ -3,7 +3,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { CallName, StreamName } from '../../../protocol';
 
 const SHARED: readonly string[] = ['status', 'apps', 'readPlan', 'config'] satisfies CallName[];
-/** They change nothing, but each one has to look anew. */
+/** They change nothing, but each one needs a new answer. */
 const READ_ONLY: readonly string[] = ['checkApp', 'checkChange', 'visitApp'] satisfies CallName[];
 
 /** Counts all other requests when they end. One that has failed may still have taken effect. */

@@ -11,7 +11,7 @@ import { subtestsOf } from '../cluster';
 import { logIn } from './client';
 import type { MyShop } from './myShop';
 
-/** It needs the further databases and the release command of `testDatabaseValues`. */
+/** It needs the additional databases and the release command of `testDatabaseValues`. */
 export async function testConnections(t: TestContext, { cluster, address, psql, inShop }: MyShop) {
   const { operator, id } = cluster;
   const { apps, databases } = operator;
@@ -63,7 +63,7 @@ export async function testConnections(t: TestContext, { cluster, address, psql, 
     assert.match(await psql('my-shop', 'SELECT late FROM visits'), /does not exist/);
   });
 
-  await step('a destroyed further database takes its values with it, and leaves the others', async () => {
+  await step('a destroyed additional database takes its variables with it, and leaves the others', async () => {
     await databases.destroy(id, 'my-shop.queue', context);
     assert.equal(await inShop('echo "$QUEUE$QUEUE_DATABASE_URL" ${CACHE_DATABASE_URL##*/}'), 'app__my_shop_cache');
     await databases.destroy(id, 'my-shop.cache', context);

@@ -56,7 +56,7 @@ export async function testDatabaseValues(t: TestContext, { cluster, address, fil
     assert.equal(await visit(address), '200 app_my_shop');
   });
 
-  await step('further databases come with one release, and values refer to them', async () => {
+  await step('additional databases come with one release, and variables refer to them', async () => {
     const newest = async () => (await apps.readDetails(id, 'my-shop', context.signal)).releases[0]?.version ?? 0;
     const before = await newest();
     await databases.add(id, 'my-shop', context, { names: ['cache', 'queue'] });

@@ -60,7 +60,7 @@ async function addRedis({ display, questions, redis }: Flow, owner: Owner): Prom
   );
   const inherit = existing === 'kept';
   if (inherit) await questions.confirmKeptRedis(owner);
-  // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
+  // The line says that it takes the place of the user's own variable, and only the user can have chosen it then.
   await display.step(`Adding Redis to ${app}`, (context) =>
     redis.add(cluster.id, app, { ...context, approver }, { inherit, replace: hasOwnVariable }),
   );

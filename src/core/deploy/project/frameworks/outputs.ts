@@ -9,7 +9,7 @@ export interface Server {
 export interface Site {
   /** Whether the browser does the routing, so that a path without a file gets the app's page. */
   readonly isSinglePage: boolean;
-  /** The path, such as `/docs`, below which the pages look for their files. */
+  /** The path, such as `/docs`, below which the front end looks for its files. */
   readonly base?: string | undefined;
   /** How the paths of the bundler's hashed files begin, as a pattern for `grep -E`. */
   readonly hashed?: string;

@@ -3,8 +3,10 @@ import type { Peers, Report } from '../cluster/peers';
 import { MB } from './budget';
 import type { Workload } from './workloads';
 
+type Measured = Pick<Workload, 'process'> & { readonly used: number };
+
 /** For the node's report. Builds and one-off commands belong to no process. */
-export const reportMemory = (measured: readonly (Workload & { readonly used: number })[]): Report['memory'] =>
+export const reportMemory = (measured: readonly Measured[]): Report['memory'] =>
   measured.flatMap(({ process, used }) =>
     process === undefined ? [] : { app: process.app, mb: Math.ceil(used / MB) },
   );

@@ -125,7 +125,7 @@ export function readBudget(
   // Queries have a limit of their own. A large one must not shrink the apps' limit, and get an app killed in its place.
   const { resident: ofDatabase, swapped: swapOfDatabase } = POSTGRES.memory();
   const queries = { resident: Math.max(0, ofDatabase - DATABASE_BYTES), swapped: swapOfDatabase };
-  const used = [queries, ...workloads.map(({ group }) => group.memory())];
+  const used = [queries, ...workloads.map(({ memory }) => memory)];
   return planBudget({
     kind,
     members,

@@ -121,7 +121,7 @@ export class MemoryGuard {
     const known = this.#tracked;
     const time = now();
     const all = workloads.map((workload) => {
-      const used = workload.group.usedBytes();
+      const used = workload.memory.resident + workload.memory.swapped;
       // What ran before the agent started counts as settled. Each build has the same id, so none is remembered.
       const fresh = { growth: new Growth(known === undefined ? used : 0, time), discount: 0, isKilled: false };
       const tracked = (workload.id === BUILD ? undefined : known?.get(workload.id)) ?? fresh;

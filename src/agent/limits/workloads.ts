@@ -9,6 +9,8 @@ export interface Workload {
   /** The short id of its container, or `BUILD`. */
   readonly id: string;
   readonly group: Group;
+  /** When it was found. */
+  readonly memory: ReturnType<Group['memory']>;
   readonly process?: AppProcess | undefined;
   /** False while Docker still runs without the limits. The user has not agreed to them yet, so they kill nothing. */
   readonly isConfined: boolean;
@@ -37,5 +39,5 @@ export function findWorkloads(processes: readonly AppProcess[]): Workload[] {
     ...confined.map((each) => ({ ...each, process: processOf(each.id), isConfined: true })),
     ...others.map((each) => ({ ...each, process: processOf(each.id), isConfined: false })),
     ...(Number(build.read('pids.current')) > 0 ? [{ id: BUILD, group: build, isConfined: true }] : []),
-  ];
+  ].map((each) => ({ ...each, memory: each.group.memory() }));
 }

@@ -96,16 +96,27 @@ const toServers = (containers: readonly Server[]): Server[] =>
     .map(({ id, address, port, version }) => ({ id, address, port, version }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 
+function byApp<T extends { readonly app: string }>(items: readonly T[]): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) if (groups.get(item.app)?.push(item) === undefined) groups.set(item.app, [item]);
+  return groups;
+}
+
+/** It runs ten times a second during a deploy, so its work must grow no faster than the number of apps. */
 export function planRoutes(state: State, nodes: readonly NodeContainers[]): Routing {
   const defaults = new Set(state.apps.map(({ name }) => defaultHost(state, name)));
-  const usable = nodes.flatMap(({ address, containers }) =>
-    containers.flatMap(({ port, ...rest }) =>
-      port === undefined || rest.state === 'starting' ? [] : { ...rest, address, port },
+  const usable = byApp(
+    nodes.flatMap(({ address, containers }) =>
+      containers.flatMap(({ id, app, version, state, health, port }) =>
+        port === undefined || state === 'starting' ? [] : { id, app, version, state, health, address, port },
+      ),
     ),
   );
+  // After a change of the cluster's domain, an own domain can be another app's default host, and a wildcard can cover them all.
+  const ownDomains = byApp(state.domains.filter(({ domain }) => !defaults.has(domain)));
   const routes = state.apps.map(({ name, scale, releases, settings, pause, modes }) => {
     const gate = gateOf({ modes });
-    const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
+    const own = (scale['web'] ?? 0) === 0 ? [] : (usable.get(name) ?? []);
     const healthy = prefer(own, ({ health }) => health !== 'failing');
     const running = prefer(healthy, (container) => container.state === 'up');
     // A node whose Swarm has stopped, as on a full disk, keeps the processes of an old release.
@@ -113,8 +124,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
     const spares = healthy.filter(
       (each) => each.health !== 'failing' && current.every(({ version }) => version !== each.version),
     );
-    // After a change of the cluster's domain, an own domain can be another app's default host, and a wildcard can cover them all.
-    const domains = state.domains.flatMap(({ app, domain }) => (app === name && !defaults.has(domain) ? domain : []));
+    const domains = (ownDomains.get(name) ?? []).map(({ domain }) => domain);
     const hosts = [defaultHost(state, name) ?? [], withoutWildcards(domains)].flat();
     const wildcards = domains.filter((domain) => isWildcard(domain) && parentOf(domain) !== state.cluster?.domain);
     return {

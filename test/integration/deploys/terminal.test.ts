@@ -6,7 +6,6 @@ import { storeSettings } from '../../../src/agent/backups/settings';
 import { readApp, updateApp } from '../../../src/agent/cluster/appRecord';
 import { readRelease } from '../../../src/agent/cluster/releaseRecord';
 import { reportMemory } from '../../../src/agent/limits/appMemory';
-import { Group } from '../../../src/agent/limits/groups';
 import { MB } from '../../../src/core/model/measures';
 import { formatEnvFile } from '../../../src/core/parse/envFile';
 import { Computer, textOf } from './computer';
@@ -27,18 +26,11 @@ describe('The commands', () => {
 
   it("show the memory of an app's processes on all nodes, unless a node can't tell", async (t) => {
     const { nodes, stdoutOf } = await shop(t);
-    const group = new Group('');
     for (const [number, { report }] of nodes.nodes.entries()) {
       const own = { id: `a${number}`, app: 'shop', type: 'web', number, version: 1, state: 'up' } as const;
       report.containers = [own];
       report.memory = reportMemory(
-        [own, { ...own, app: 'blog' }, undefined].map((process) => ({
-          id: '',
-          group,
-          process,
-          isConfined: true,
-          used: 40 * MB,
-        })),
+        [own, { ...own, app: 'blog' }, undefined].map((process) => ({ process, used: 40 * MB })),
       );
     }
     await nodes.pass(5);

@@ -31,7 +31,8 @@ const MAX_REPLACED = 10;
 const ELECTION_MS = 5 * SECOND;
 /** Many apps listen first, and then exit because they can't connect to something. The routers wait as long before they use a release. */
 const TRIAL_MS = SECOND / 2;
-const POLL_MS = { usual: 250, least: 50 };
+/** The nodes report a healthy process at once, so only a failure waits for the usual pause. */
+const POLL_MS = { usual: 500, least: 50 };
 
 export const tasksOf = (app: AppRecord): Promise<Task[]> => {
   const service = serviceTargets(app).map(({ name }) => name);
@@ -286,7 +287,11 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       busyAt = now();
     }
     for await (const waited of every(POLL_MS.least, signal)) {
-      const hasNews = isDone ? !secondTries.isWatching && now() >= triedAt : countHealthy(agent, targets) > ready;
+      // Swarm stops the last old process a moment after its successor runs.
+      const isAboutToEnd = ready === total && now() - changedAt < SECOND;
+      const hasNews = isDone
+        ? !secondTries.isWatching && now() >= triedAt
+        : isAboutToEnd || countHealthy(agent, targets) > ready;
       if (waited >= POLL_MS.usual || (waited > 0 && hasNews)) break;
     }
   }

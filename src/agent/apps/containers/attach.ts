@@ -26,11 +26,24 @@ export type Start = (
   options: Required<Pick<RunOptions, 'signal' | 'onData' | 'onErrorData'>> & { stdin: Attachment['stdin'] },
 ) => Promise<number>;
 
-const startWithPipes: Start = (id, { stdin, ...options }) =>
-  runProgram(['docker', 'start', '--attach', ...(stdin === undefined ? [] : ['--interactive']), id], {
+/**
+ * Passing a piece on costs more than its bytes, and psql writes one for each query. So once a command with input has written many small
+ * pieces, its output gathers for a moment after each. A short output keeps its order with the errors.
+ */
+const GATHER = { afterPieces: 200, belowBytes: 2 ** 12, ms: 10 };
+
+const startWithPipes: Start = (id, { stdin, onData, ...options }) => {
+  let pieces = 0;
+  return runProgram(['docker', 'start', '--attach', ...(stdin === undefined ? [] : ['--interactive']), id], {
     ...options,
     stdin: stdin ?? [],
+    async onData(chunk) {
+      await onData(chunk);
+      if (stdin !== undefined && chunk.length < GATHER.belowBytes && ++pieces > GATHER.afterPieces)
+        await sleep(GATHER.ms);
+    },
   });
+};
 
 /** Undefined before the container's start, and 0 after its end. */
 async function findPid(id: string): Promise<number | undefined> {

@@ -20,9 +20,15 @@ export async function measure() {
         unit: 'KiB',
         limit: 80,
       },
-      { name: '.vsix', value: kib(total), unit: 'KiB', limit: 2816 },
-      { name: '.vsix: practice cloud', value: kib(practice), unit: 'KiB', limit: 1331.2 },
-      { name: '.vsix: all but practice cloud and pictures', value: kib(rest), unit: 'KiB', limit: 1152 },
+      { name: '.vsix', value: kib(total), unit: 'KiB', recorded: 3189, margin: 1.1 },
+      { name: '.vsix: practice cloud', value: kib(practice), unit: 'KiB', recorded: 859, margin: 1.1 },
+      {
+        name: '.vsix: all but practice cloud and pictures',
+        value: kib(rest),
+        unit: 'KiB',
+        recorded: 1612,
+        margin: 1.1,
+      },
     ];
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 /** Writes the site into an app's record. Only the owner's deploy of a folder moves an app to another site. */
-import { siteOf } from '../../core/model/apps/sites';
+import { olderSiteId, siteOf } from '../../core/model/apps/sites';
 import { ignoreMissingApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import { newId } from '../cluster/recordStore';
 import { readRelease } from '../cluster/releaseRecord';
@@ -28,14 +28,30 @@ export async function storeSites(state: State): Promise<void> {
   }
 }
 
-/** Moves these apps to the site of their folder's first app. It ends when the routers know that, because a release command may call at once. */
-export async function joinSite({ peers }: Agent, first: string | undefined, names: readonly string[]): Promise<void> {
+/** It ends when the routers know of the move, because a release command may call at once. */
+async function moveTo({ peers }: Agent, site: string, names: readonly string[]): Promise<void> {
+  await Promise.all(names.map((name) => patiently(() => updateApp(name, (record) => ({ ...record, site })))));
+  await Promise.all(names.map((name) => waitForRouters(peers, name, (routed) => (routed.site ?? site) === site)));
+}
+
+/** Moves these apps to the site of their folder's first app. */
+export async function joinSite(agent: Agent, first: string | undefined, names: readonly string[]): Promise<void> {
   if (first === undefined || names.every((name) => name === first)) return;
   const { apps } = await patiently(readState);
   const owner = apps.find(({ name }) => name === first);
   if (owner === undefined) return;
   const site = siteOf(apps, owner);
-  const joining = apps.filter((app) => names.includes(app.name) && siteOf(apps, app) !== site);
-  for (const { name } of joining) await patiently(() => updateApp(name, (record) => ({ ...record, site })));
-  await Promise.all(joining.map(({ name }) => waitForRouters(peers, name, (routed) => (routed.site ?? site) === site)));
+  const joining = apps.flatMap((app) => (names.includes(app.name) && siteOf(apps, app) !== site ? app.name : []));
+  await moveTo(agent, site, joining);
+}
+
+/**
+ * A folder may have taken over a member of another site as its `first` app. Its apps then become a site of their own, or both would share
+ * one password. Call it after their release, because the earlier site needs the old code until then.
+ */
+export async function leaveEarlierSite(agent: Agent, first: AppRecord | undefined, names: readonly string[]) {
+  if (first?.site === undefined) return;
+  const own = first.id ?? olderSiteId(first.name);
+  // A restore may have added an ending to the id.
+  if (!`${first.site}.`.startsWith(`${own}.`)) await moveTo(agent, own, names);
 }

@@ -218,6 +218,28 @@ describe('The site of an app', () => {
     assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
   });
 
+  for (const isOlder of [false, true])
+    it(`is left by ${isOlder ? 'an older' : 'an'} app that another folder releases as its first one`, async (t) => {
+      const { cluster, other, callersOf, makeOlder, set } = await twoSites(t);
+      if (isOlder) {
+        await makeOlder();
+        await cluster.onAgent((agent) => new Reconciler(agent).run());
+        await set('shop-api', { allowedCallers: [] });
+      }
+      await set('shop', { password: true });
+      const accept: User = ({ kind, choices }) => (kind === 'notification' ? undefined : (choices[0] ?? 'shop-api'));
+      other.write({ ...fileWith('pages', 'admin'), [`admin/${BROKEN}`]: '' });
+      assert.match(textOf(await other.deployFromRow('shop-api', accept)), /Take over this app/);
+      assert.ok(callersOf('shop-api').includes('shop'));
+
+      other.remove(`admin/${BROKEN}`);
+      assert.equal(textOf(await other.deployFromRow('shop-api', accept), 'error'), '');
+      await set('shop-api', { password: false });
+      assert.notEqual(cluster.record('shop').modes?.password, undefined);
+      assert.equal(cluster.record('shop-api-admin').modes?.password, undefined);
+      assert.deepEqual(callersOf('shop-api'), ['shop-api-admin']);
+    });
+
   it('covers the apps of a Compose file', async (t) => {
     const { computer, deploy, callersOf } = await twoSites(t, { deploys: false });
     computer.remove('deis.jsonc');

@@ -20,7 +20,7 @@ import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
 import { hasImage } from '../releases/releases';
 import { checkSettings } from '../settings';
-import { joinSite } from '../sites';
+import { joinSite, leaveEarlierSite } from '../sites';
 import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
 import { gate } from '../changes/gate';
 import { proposeDeploy } from '../changes/proposals';
@@ -123,11 +123,9 @@ export async function releasePrepared(
       );
       // An app that runs already joins only now, and all do before the first of them starts.
       const declared = apps.filter(({ changes }) => changes.record !== undefined);
-      await joinSite(
-        agent,
-        declared[0]?.changes.record?.site,
-        declared.map(({ app }) => app),
-      );
+      const first = declared[0]?.changes.record?.site;
+      const names = declared.map(({ app }) => app);
+      await joinSite(agent, first, names);
       const released = [];
       for (const { turn, change, build } of built) {
         stream.send({ event: 'app', app: turn.app });
@@ -145,6 +143,11 @@ export async function releasePrepared(
         await warnOfMissingBackups(agent, stream, app);
         released.push(app);
       }
+      await leaveEarlierSite(
+        agent,
+        released.find(({ name }) => name === first),
+        names,
+      );
       announcePauses(agent, stream, released);
       return { versions: released.map(({ releases }) => releases[0]?.version ?? 0) };
     });

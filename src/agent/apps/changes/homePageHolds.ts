@@ -37,6 +37,8 @@ export function parseHold(line = ''): { readonly status?: number } | undefined {
 
 /** The status of / at one process, after the redirects that stay at `host`. Undefined if there is no answer. */
 export async function askHomePage(address: string, port: number, host: string): Promise<number | undefined> {
+  // A domain that ends with a number is no host of a URL.
+  if (!URL.canParse(`https://${host}`)) return undefined;
   // A page may fail without a header that browsers or the router always send.
   const headers = {
     host,

@@ -6,6 +6,7 @@ import { changeApp } from '../../../../src/agent/apps/changes/change';
 import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { rollBack } from '../../../../src/agent/apps/rollBack';
 import { readApp, updateApp, withSettings } from '../../../../src/agent/cluster/appRecord';
+import { claimDomain } from '../../../../src/agent/cluster/domainRecord';
 import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { LABEL } from '../../../../src/agent/docker/containers';
 import { HomePageHolds } from '../../../../src/agent/apps/changes/homePageHolds';
@@ -183,6 +184,13 @@ describe('A change goes on', () => {
       await shop.cluster.pass(20);
       assert.deepEqual([shop.swarm.versions, shop.swarm.fewestServing], ['2,2,2,2', 3]);
     });
+
+  it('if its domain is one that no URL can have', async (t) => {
+    const shop = await withShop(t, () => 200);
+    await shop.cluster.run(() => claimDomain('shop.203.0.113.5', 'shop'));
+    await shop.cluster.pass(5);
+    assert.deepEqual(await shop.set(), { version: 2 });
+  });
 
   it('with a warning, and soon, if the running release fails from the start', async (t) => {
     const shop = await withShop(t, () => 500);

@@ -24,7 +24,7 @@ const WARNING_LABELS = {
   needsHttps: 'Needs HTTPS',
   needsCertificate: 'Needs a certificate',
   redirectLoop: 'Endless redirect',
-  [REFUSED_CALL]: 'Call to another site refused',
+  [REFUSED_CALL]: 'Refused call',
   [OPEN_SITE]: 'Open to other sites',
   stillClosed: 'Still closed',
   notHttp: 'Port answers no HTTP',

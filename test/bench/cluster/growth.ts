@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { changeLines, fillKeptImages, medianOf } from './changedLines';
-import type { Cost } from './cost';
+import { startMeasuring, type Cost } from './cost';
 import { median, notesOf } from './figures';
 import { measureIdleNode } from './idleAgent';
 import { createWithProduct } from './product';
@@ -20,8 +20,16 @@ async function measureWith(count: number) {
   const names = Array.from({ length: count - apps }, () => `small-${++apps}`);
   await pLimit(3).map(names, (name) => cluster.addSmallApp(name));
   await sleep(SETTLE_MS);
+  const stop = startMeasuring();
   const nodes = await Promise.all(cluster.nodes.map(measureIdleNode));
-  return notesOf(`${count} apps`)('figures', { nodes, deploys: await changeLines(cluster, DEPLOYS) });
+  const rest = stop();
+  const idleCores = rest.processorSeconds / rest.seconds;
+  // All nodes share this computer, so what they take while idle would count as the deploy's work.
+  const deploys = (await changeLines(cluster, DEPLOYS)).map(({ seconds, processorSeconds }) => ({
+    seconds,
+    processorSeconds: processorSeconds - idleCores * seconds,
+  }));
+  return notesOf(`${count} apps`)('figures', { nodes, idleCores, deploys });
 }
 
 const few = await measureWith(4);
@@ -46,7 +54,7 @@ function idle(name: string, { nodes }: typeof few, recorded: number) {
 
 const rows = [
   grown('one changed line with 40 apps', 'seconds', { limit: 1.1 }),
-  grown('one changed line with 40 apps: processor time', 'processorSeconds', {}),
+  grown('one changed line with 40 apps: its own processor time', 'processorSeconds', {}),
   idle('an idle node with 4 apps', few, 3.6),
   idle('an idle node with 40 apps', many, 6.7),
 ];

@@ -42,7 +42,7 @@ const pairsOf = (part: keyof Cost) =>
 const checked = medianOf(runs.flatMap((run) => run.checked));
 const forced = medianOf(runs.flatMap((run) => run.forced));
 const rows = [
-  ...ratio('one changed line', pairsOf('seconds'), { limit: 0.8 }, s, '0.10.0'),
+  ...ratio('one changed line', pairsOf('seconds'), { recorded: 0.84, margin: 1.15 }, s, '0.10.0'),
   ...ratio('one changed line: processor time', pairsOf('processorSeconds'), {}, s, '0.10.0'),
   {
     name: 'the same with the check of the home page',

@@ -131,13 +131,13 @@ const inSeconds = (name: string, times: number[], recorded: number) => ({
   margin: 2,
 });
 const rows = [
-  ...ratio('console: the prompt', partOf('prompt'), { recorded: 1.6 }, s, 'ssh and docker run'),
+  ...ratio('console: the prompt', partOf('prompt'), { recorded: 1.7 }, s, 'ssh and docker run'),
   ...ratio('console: a typed key', partOf('key'), { recorded: 3.9 }, ms, 'ssh and docker run'),
-  ...ratio('pg:psql: one query', queries, { recorded: 5.1 }, s, 'ssh and psql'),
-  ...ratio(`pg:psql: ${STATEMENTS} queries`, scripts, { recorded: 4.9 }, s, 'ssh and psql'),
-  ...ratio('a staging copy', stagings, { recorded: 0.69 }, s, 'a first deploy'),
+  ...ratio('pg:psql: one query', queries, { recorded: 4.4 }, s, 'ssh and psql'),
+  ...ratio(`pg:psql: ${STATEMENTS} queries`, scripts, { recorded: 3.2 }, s, 'ssh and psql'),
+  ...ratio('a staging copy', stagings, { recorded: 0.76 }, s, 'a first deploy'),
   inSeconds('maintenance:on, until the worker has ended', closings.on, 2.7),
-  inSeconds('maintenance:off, until the worker runs', closings.off, 5.7),
+  inSeconds('maintenance:off, until the worker runs', closings.off, 5.3),
 ];
 // The nodes end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

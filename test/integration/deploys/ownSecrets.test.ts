@@ -102,3 +102,20 @@ for (const [way, [file, source]] of Object.entries<[Files, string]>({
       assert.match(env?.['ENCRYPTION_KEY'] ?? '', GENERATED);
     });
   });
+
+it('generates a key of any name if the one in .env is a word, a phrase or a number', async (t) => {
+  const guessable = {
+    AUTH_KEY: 'keyboard cat',
+    SYMMETRIC_KEY: 'dev',
+    JWT_SECRET: 'dev-only-key-do-not-use-in-production',
+    TOKEN_SYMMETRIC_KEY: '12345678901234567890123456789012',
+  };
+  const names = Object.keys(guessable);
+  const file = fileWith(Object.fromEntries(names.map((name) => [name, { generate: true }])));
+  const files = { ...file, '.env': lines({ ...guessable, COLOUR: 'red' }) };
+  const { env = {} } = await deploy(t, files, answering('with .env'));
+  assert.deepEqual(
+    names.filter((name) => !/^[\da-f]{64}$/.test(env[name] ?? '')),
+    [],
+  );
+});

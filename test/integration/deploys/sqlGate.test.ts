@@ -137,6 +137,15 @@ describe('SQL that differs from the database stops no release', () => {
       assert.match(await push(site), /002_phone\.sql/);
     });
 
+  it('but an edited migration that also adds a user with a password does', async (t) => {
+    const admins = (columns: string): Files => ({
+      'migrations/003_admins.sql': `CREATE TABLE admins (${columns});\nINSERT INTO admins (password) VALUES ('admin123');`,
+    });
+    const site = await deployWithSql(t, { ...SCHEMA, ...admins('password text') });
+    site.computer.write(admins('password text, mail text'));
+    assert.match(await push(site), /003_admins\.sql/);
+  });
+
   it('if version 0.10.0 has released it, but the next difference does', async (t) => {
     const site = await deployWithSql(t, SCHEMA);
     site.computer.write(BOTH);

@@ -1,5 +1,6 @@
 /** Decides which SQL files stop a release, because its code may need what the database has not got. It asks no database. */
 import { basename } from 'node:path/posix';
+import { hasSampleName } from '../../../core/deploy/sql/includes';
 import { offerSql } from '../../../core/deploy/sql/offer';
 import { stepNumberOf } from '../../../core/deploy/sql/stepNames';
 import { listSqlFiles, SKIPPED_HASH, type SqlFileHash, type Tables } from '../../../core/model/deploys/tables';
@@ -92,8 +93,9 @@ function compare({ tables, app }: Judged, lines: readonly string[]) {
     const isWatched = isOfInit(tables, each) || (isNumbered(each) && each.hash !== SKIPPED_HASH);
     return before !== undefined && !isOpen && isWatched && !isSame(each, before);
   }
-  // Sample data that "init" should not cover counts only when it is new.
+  // Sample data that "init" should not cover counts only when it is new. A migration that writes a password has the same note.
   const isSample = ({ file }: SqlFileHash): boolean =>
+    hasSampleName(file) &&
     tables.notes?.some((note) => note.file === file && note.doubt === 'unlisted' && note.entry === undefined) === true;
   const isAmong = (olds: readonly SqlFileHash[], each: SqlFileHash): boolean =>
     olds.some((old) => isSame(each, old) || (old.file === each.file && isSample(each)));

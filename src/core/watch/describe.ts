@@ -34,8 +34,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   );
   const { isRemembered, unitsAt, missedLooks = 0 } = seen;
   // Without quorum a platform may report an old state as if it were current. One failed check is normal.
-  const isCurrent =
-    unitsAt !== undefined && missedLooks < 2 && !quorum.isLost && !quorum.isImpossible && !isRemembered;
+  const isCurrent = unitsAt !== undefined && missedLooks < 2 && !quorum.isLost && !quorum.isImpossible && !isRemembered;
   const units = cluster.platform.watch.describe(seen.units, { ...cluster, nodes, isCurrent, isRemembered });
   const firewall = describeFirewall(cluster, seen, { nodes, isInstalled: units.isInstalled });
   const partlyDeleted = describePartlyDeleted(cluster, nodes);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
+import type { DatabaseOperations } from '../../../src/core/database/databaseOperations';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { apiCallerQuestions } from '../../../src/core/deploy/flow/apiCallerQuestions';
 import type { DeploySource } from '../../../src/core/ports/apps';
@@ -68,7 +69,16 @@ export const release = (
 ): Promise<string> =>
   printingFailure(onOutput, async (write) => (await deploy(cluster, app, source, { write })).address);
 
-/** Deploys a folder with its plan as a program does, but with these answers. */
+/** Today's questions also serve the code of 0.10.0 and older, whose plan has the additional databases under `further`. */
+const withTodaysPlan = (databases: DatabaseOperations): DatabaseOperations =>
+  Object.assign(Object.create(databases) as DatabaseOperations, {
+    async plan(...inputs: Parameters<DatabaseOperations['plan']>) {
+      const plan = await databases.plan(...inputs);
+      return 'further' in plan ? { ...plan, additional: plan.further } : plan;
+    },
+  });
+
+/** Deploys a folder with its plan as a script does, but with these answers. */
 export function runPlan(
   { operator, id }: OpenCluster,
   app: string,
@@ -87,7 +97,7 @@ export function runPlan(
   };
   // A benchmark calls this with the code of version 0.9.0 too, which needs `confirmPlan` and `usesPlan`.
   const confirmPlan = ({ plan, edits }: Record<string, unknown>) => Promise.resolve({ plan, edits });
-  const questions = { confirmPlan, ...apiCallerQuestions(operator.databases, display), ...answers };
+  const questions = { confirmPlan, ...apiCallerQuestions(withTodaysPlan(operator.databases), display), ...answers };
   const request = { isWholeFolder: true, usesPlan: true, cluster, app, source: { kind: 'docker', folder } } as const;
   return operator.deploys.run(request, { display, questions });
 }

@@ -1,5 +1,6 @@
 import type { AppSettings } from '../../core/model/apps/appSettings';
 import { isWildcard, parentOf, withoutWildcards } from '../../core/model/apps/wildcards';
+import { groupBy } from '../../core/model/groupBy';
 import { settingsOf, type AppRecord } from '../cluster/appRecord';
 import type { State } from '../cluster/state';
 import type { Container } from '../../protocol';
@@ -96,11 +97,7 @@ const toServers = (containers: readonly Server[]): Server[] =>
     .map(({ id, address, port, version }) => ({ id, address, port, version }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 
-function byApp<T extends { readonly app: string }>(items: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) if (groups.get(item.app)?.push(item) === undefined) groups.set(item.app, [item]);
-  return groups;
-}
+const byApp = <T extends { readonly app: string }>(items: readonly T[]) => groupBy(items, ({ app }) => app);
 
 /** It runs ten times a second during a deploy, so its work must grow no faster than the number of apps. */
 export function planRoutes(state: State, nodes: readonly NodeContainers[]): Routing {

@@ -6,7 +6,7 @@ import { SERVER_TOOL } from '../../core/model/machines/servers';
 import type { ServerSoftware } from '../../core/ports/servers';
 import { plain } from '../../core/preflight/planDocument';
 import type { Card } from './facts';
-import { groupBy } from './groupBy';
+import { groupBy } from '../../core/model/groupBy';
 import { privateTcp, type Probed } from './rules';
 import { TRIAL_SECONDS } from './server';
 import { SPARE_NETWORK } from './tool';

@@ -4,7 +4,7 @@ import { privateCards } from './addresses';
 import type { Card } from './facts';
 import type { Link } from './links';
 import type { Probed } from './rules';
-import { groupBy } from './groupBy';
+import { groupBy } from '../../core/model/groupBy';
 import { hasFirewall } from './userFirewall';
 
 /** `privateAddress`: it is a node already. Its firewall lets no new server in, so only its own calls count. */

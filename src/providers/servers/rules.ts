@@ -4,7 +4,7 @@ import type { ServerLogin } from '../../core/model/machines/serverLogin';
 import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../../core/model/machines/servers';
 import type { ServerSoftware } from '../../core/ports/servers';
 import type { Facts } from './facts';
-import { groupBy } from './groupBy';
+import { groupBy } from '../../core/model/groupBy';
 import { checkFirewall } from './userFirewall';
 
 export interface Probed {

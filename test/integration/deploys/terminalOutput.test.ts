@@ -77,7 +77,7 @@ describe('Data', () => {
     );
   });
 
-  it('of a release command is dropped while nobody reads it, with a warning', async (t) => {
+  it('of a release command is dropped while no client reads it, with a warning', async (t) => {
     const { nodes, node, start } = await shop(t, { Procfile: 'release: migrate' });
     node.program = { output: 'one\ntwo\nthree\n', code: 0 };
     const { printed } = start('config:set', [Buffer.from('A=b')], () => new Promise(() => undefined));

@@ -40,8 +40,8 @@ export function addressIn(name: string, value: string): string | undefined {
   const options = [...value.matchAll(PLACE_OPTION)].map(([, option]) => option).sort();
   const [, scheme, user = '', place] = URL_PARTS.exec(value) ?? [];
   if (scheme !== undefined && !isOfStore && (NO_STORE.test(scheme) || NAMES_NO_STORE.test(name))) return undefined;
-  // A Redis has the same keys for every user, and its URL may have only the password there.
-  if (scheme !== undefined) return [/^rediss?$/.test(scheme) ? '' : user, place, ...options].join();
+  // A Redis has the same keys for every user, and its URL may have only the password there. An @ in the query follows no user.
+  if (scheme !== undefined) return [/^rediss?:[^?]*@/.test(value) ? '' : user, place, ...options].join();
   if (!isOfStore || /PASS(?:WORD)?$/i.test(name)) return undefined;
   if (options.length > 0) return options.join();
   return PART_OF_ADDRESS.test(name) || DATA_VALUE.test(value) ? value : undefined;

@@ -31,11 +31,25 @@ describe('A password with a default in the code', () => {
     assert.ok(!textOf(await computer.deploy('', pressingEnter)).includes(password));
   });
 
-  it("is the user's own if she sends .env", async (t) => {
-    const { shown, env } = await deploy(t, { ...ADMIN, '.env': 'ADMIN_PASSWORD=mine' }, answering('with .env'));
-    assert.equal(env?.['ADMIN_PASSWORD'], 'mine');
-    assert.doesNotMatch(textOf(shown), /mine\b/);
-  });
+  for (const [way, file] of Object.entries({
+    'a plan': {},
+    'a deis.jsonc': fileWith({ ADMIN_PASSWORD: { generate: true } }),
+  })) {
+    const sending = (t: TestContext, password: string) =>
+      deploy(t, { ...ADMIN, ...file, '.env': `ADMIN_PASSWORD=${password}\nCOLOUR=red` }, answering('with .env'));
+
+    it(`is generated and shown if the one in .env can be guessed, with ${way}`, async (t) => {
+      const { shown, env: { ADMIN_PASSWORD = '', COLOUR } = {} } = await sending(t, 'admin');
+      assert.match(ADMIN_PASSWORD, GENERATED);
+      assert.deepEqual([COLOUR, textOf(shown, 'dialog').includes(ADMIN_PASSWORD)], ['red', true]);
+    });
+
+    it(`is the user's own if the one in .env is long and random, with ${way}`, async (t) => {
+      const password = 'p0wXz7RtYb5Nc2Hd9Fg4Ms6Ae1Uk3Jq8vL';
+      const { shown, env } = await sending(t, password);
+      assert.deepEqual([env?.['ADMIN_PASSWORD'], textOf(shown).includes(password)], [password, false]);
+    });
+  }
 
   for (const [way, files] of Object.entries({
     'a plan': MAIL,

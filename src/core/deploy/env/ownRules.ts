@@ -5,13 +5,10 @@ import { isPublicName } from '../../model/apps/buildVariables';
 import { joinNames } from '../../model/format';
 import { ENV_FILES } from '../source/publicVariables';
 import { hostIn, isLocal } from './hosts';
-import { guardsLogin } from './nameWords';
 
 /** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */
 export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
   showsSecret([name, text]) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
-
-const SIGNS_LOGINS = /SECRET|JWT|SESSION|COOKIE|TOKEN|SIGN|^APP_KEY/i;
 
 const WORD_OR_NUMBER = /^(?:[A-Z]?[a-z]*|[A-Z]+)\d*$/;
 
@@ -21,11 +18,11 @@ const looksRandom = (text: string): boolean =>
   !text.split(/[\W_]+/).every((part) => WORD_OR_NUMBER.test(part));
 
 /**
- * Whether the user's value takes the place of a generated one, because her data may be readable only with it, or she logs in with it. A key
- * of any other name may sign logins, so it does not if it can be guessed: anyone could then forge one.
+ * Whether the user's value takes the place of a generated one, because her data may be readable only with it. A secret of any other name may
+ * guard or sign logins, so it does not if it can be guessed: anyone could then log in.
  */
 export const replacesGenerated = (name: string, text: string): boolean =>
-  /CRYPT|SALT|PEPPER/i.test(name) || (guardsLogin(name) && !SIGNS_LOGINS.test(name)) || looksRandom(text);
+  /CRYPT|SALT|PEPPER/i.test(name) || looksRandom(text);
 
 /** A list of hosts or origins can have these anywhere. */
 const ON_THIS_COMPUTER = /\blocalhost\b|\b127\.0\.0\.1\b|\bhost\.docker\.internal\b/;

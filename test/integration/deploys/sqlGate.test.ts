@@ -253,6 +253,16 @@ describe('Row level security that has bound a role of the project', () => {
       assert.equal(await push(site, { sql: 'apply' }), '');
     });
 
+  it('stops the first deploy of an API caller without deis.jsonc if a release command runs the SQL', async (t) => {
+    const files = { Procfile: 'release: node migrate.js', 'migrations/001_users.sql': TABLE + ENABLE };
+    const site = await startWithSql(t, { ...files, 'db/roles.sql': ROLE });
+    assert.match(await call(site), UNBOUND);
+    assert.equal(site.cluster.builds, 0);
+
+    site.computer.write({ 'db/roles.sql': '' });
+    assert.equal(await call(site), '');
+  });
+
   it('needs none if it is forced', async (t) => {
     const forced = `${TABLE + ROLE + ENABLE} ALTER TABLE users FORCE ROW LEVEL SECURITY;`;
     assert.equal(await call(await startWithSql(t, { ...SCHEMA, 'schema.sql': forced })), '');

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { hideInCommand } from '../../../core/hiding/hideInCommand';
 import { hasSampleName } from '../../../core/deploy/sql/includes';
-import { describeUnbound, findUnbound } from '../../../core/deploy/sql/rowSecurity';
+import { describeUnbound, findUnbound, haveOwnRole } from '../../../core/deploy/sql/rowSecurity';
 import { isInIgnored, PASSWORD, type SqlFile } from '../../../core/deploy/sql/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import { YES, type Sheet } from '../sheet';
@@ -86,9 +86,14 @@ export function caveatOfSqlRows(files: readonly SqlFile[]): Caveat | undefined {
   return caveatOfPasswords(files) ?? (found && { kind: 'mayHaveAccounts', file: found.name });
 }
 
-/** If the project has a role of its own, the gate asks for consent too. */
+/** A role of the project's own stops the deploy. The gate asks about the SQL of `init`, but never sees what a command runs. */
 export function judgeRowSecurity({ sheet }: App, { sql }: TableFiles): void {
   const found = findUnbound(sql);
   const [source] = found.values();
-  if (source !== undefined) sheet.warn(source, describeUnbound([...found.keys()]));
+  if (source === undefined) return;
+  const entries = [sheet.set.init?.sql ?? []].flat();
+  const isInInit = [...found.values()].some((file) => entries.some((entry) => file.startsWith(entry)));
+  const text = describeUnbound([...found.keys()]);
+  if (haveOwnRole(sql) && !isInInit) sheet.refuse(source, text);
+  else sheet.warn(source, text);
 }

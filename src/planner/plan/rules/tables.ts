@@ -233,10 +233,10 @@ export function writeTables(app: App, apps: readonly App[], layout: LayoutWithTa
   const init = isFirst ? findInitScripts(layout.others, layout.tableFiles) : undefined;
   const mounted = init?.sql ?? [];
   const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
-  judgeRowSecurity(app, files);
   refuseUnfitMigrations(app);
   const migration = offerOfMigration(app, layout.tableFiles);
   if (app.needs.ask('migration').length > 0) release(migration);
   else writeOwnTables(app, files, findCandidates(app, files, mounted, ofCluster), (tool) => release(tool ?? migration));
+  judgeRowSecurity(app, files);
   if (init !== undefined) leaveOutInitScripts(app, init);
 }

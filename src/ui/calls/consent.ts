@@ -70,8 +70,8 @@ const keysOf = (refusals: readonly Refusal[]): string[] => refusals.flatMap(({ f
 export class UserApprover implements Approver {
   readonly #keys: string[] = [];
   readonly #dismissed: string[] = [];
-  /** By app. The copy waits until the build has ended, so that it lacks as little as possible. */
-  readonly #copies = new Map<string, { readonly into: string; readonly keys: readonly string[] }>();
+  /** A copy waits until the build has ended, so that it lacks as little as possible. */
+  readonly #copies: { readonly refusal: Refusal; readonly into: string }[] = [];
 
   /** The dialog of a deploy has shown each variable that it replaces, and the agent checks that these are unchanged. */
   constructor(
@@ -106,6 +106,11 @@ export class UserApprover implements Approver {
     for (const refusal of refusals) if (refusal.code === 'erasesFiles') await this.#askToErase(refusal, isAhead);
   }
 
+  /** The gate may not refuse again, because it does not see the files of a node that has fallen silent. */
+  async afterBuilds(): Promise<void> {
+    for (const { refusal, into } of this.#copies.splice(0)) await this.#askToErase(refusal, false, into);
+  }
+
   /** For refusals that the user has seen and agreed to. */
   accept(refusals: readonly Refusal[]): void {
     this.#keys.push(...keysOf(refusals));
@@ -115,13 +120,10 @@ export class UserApprover implements Approver {
     if (code !== 'staleCommit' && code !== 'leavesData') void showWarning(text, 'OK');
   }
 
-  async #askToErase(refusal: Refusal, isAhead: boolean): Promise<void> {
+  async #askToErase(refusal: Refusal, isAhead: boolean, planned?: string): Promise<void> {
     const { app, text, token } = refusal;
     const found = { ...this.where, app };
-    const keys = keysOf([refusal]);
-    const planned = this.#copies.get(app);
-    this.#copies.delete(app);
-    let into = keys.every((key) => planned?.keys.includes(key)) ? planned?.into : undefined;
+    let into = planned;
     const copy = `Copy and ${this.verb}…`;
     const erase = `Erase and ${this.verb}`;
     const dismiss = 'Never Ask for These';
@@ -138,9 +140,9 @@ export class UserApprover implements Approver {
       if (chosen === dismiss) return void this.#dismissed.push(token ?? '');
       if (chosen === erase) break;
       into = await chooseCopyFolder(app);
-      if (isAhead && into !== undefined) return void this.#copies.set(app, { into, keys });
+      if (isAhead && into !== undefined) return void this.#copies.push({ refusal, into });
     }
-    this.#keys.push(...keys);
+    this.accept([refusal]);
   }
 }
 

@@ -74,6 +74,27 @@ describe('The data on the disks of processes', () => {
     assert.equal(code(), 'new');
   });
 
+  it('is asked about again if its node has fallen silent during the build, so that nothing could be copied', async (t) => {
+    const { cluster, computer, code } = await withData(t);
+    const [node, silent] = cluster.nodes.nodes;
+    silent.report.containers = node.report.containers;
+    node.report.containers = [];
+    // The cluster remembers a database, but not the files of other formats.
+    silent.writtenData = [{ type: 'web', workDir: '/app', files: ['/app/data/orders.csv'] }];
+    node.writtenData = [];
+    await cluster.nodes.pass(5);
+    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(computer.home)] });
+    t.after(() => Reflect.deleteProperty(vscode.window, 'showOpenDialog'));
+    cluster.before('prepareArchive', () => {
+      silent.isStalled = true;
+      return cluster.nodes.pass(30);
+    });
+    const shown = await computer.deploy('', answering('Copy and Deploy'));
+    assert.deepEqual([cluster.builds, code()], [2, 'old']);
+    assert.match(textOf(shown), /may be missing, because it did not answer/);
+    assert.equal(shown.filter(({ text }) => text.includes('Erase the data that shop has written')).length, 2);
+  });
+
   it('is named by Update Nodes', async (t) => {
     const computer = new Computer(t, await MemoryCluster.start(t));
     t.mock.method(computer.core.apps, 'list', async () => [{ id: 'shop', warnings: [DATABASE] }]);

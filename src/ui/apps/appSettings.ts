@@ -96,7 +96,7 @@ export const appSettings = appCommand(
       return undefined;
     }
     if (name === 'allowedCallers') {
-      await askForCallers(found, current.callers, await current.listOtherApps());
+      await askForCallers(found, current.callers, await current.listApps());
       return undefined;
     }
     if (name === 'password' || name === 'jobs' || name === 'maintenance') {
@@ -151,7 +151,19 @@ async function read({ core, cluster, app }: FoundApp): Promise<
   const listApps = () => withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
   const listOtherApps = async () => (await listApps()).map(({ id }) => id).filter((id) => id !== app);
   const readPublicPaths = async () => (await listApps()).find(({ id }) => id === app)?.publicPaths ?? [];
-  return { app, settings, domains, certificates, hosts, configNames, modes, callers, listOtherApps, readPublicPaths };
+  return {
+    app,
+    settings,
+    domains,
+    certificates,
+    hosts,
+    configNames,
+    modes,
+    callers,
+    listApps,
+    listOtherApps,
+    readPublicPaths,
+  };
 }
 
 function readPaths(args: Arguments): AppPath[] {

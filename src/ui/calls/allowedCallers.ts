@@ -52,17 +52,23 @@ export const replaceCallers = (found: FoundApp, callers: string[] | null): Promi
 export async function askForCallers(
   found: FoundApp,
   current: AppCallers | undefined,
-  otherApps: readonly string[],
+  apps: readonly { readonly id: string; readonly copyOf?: string }[],
 ): Promise<void> {
   const { app } = found;
   const { allowed = [], site = [], acceptsOlderApps = true } = current ?? {};
-  const names = otherApps.filter((name) => !site.includes(name) || allowed.includes(name)).sort();
-  if (names.length === 0) {
+  const others = apps.filter(({ id }) => id !== app && (!site.includes(id) || allowed.includes(id)));
+  if (others.length === 0) {
     void showInfo(`The cluster has no app of another site that could call ${app}.`);
     return;
   }
   const chosen = await vscode.window.showQuickPick(
-    names.map((label) => ({ label, picked: allowed.includes(label) })),
+    others
+      .toSorted((a, b) => (a.id < b.id ? -1 : 1))
+      .map(({ id, copyOf }) => ({
+        label: id,
+        description: copyOf === undefined ? '' : `staging copy of ${copyOf}`,
+        picked: allowed.includes(id),
+      })),
     {
       title: `Which apps of other sites may call ${internalAddress(app)}?`,
       placeHolder: `They reach every path, without a password. ${acceptsOlderApps ? 'All others are refused from now on.' : 'All others are refused.'}`,

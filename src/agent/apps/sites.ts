@@ -1,6 +1,6 @@
 /** Writes the site into an app's record. Only the owner's deploy of a folder moves an app to another site. */
 import { olderSiteId, siteOf } from '../../core/model/apps/sites';
-import { ignoreMissingApp, updateApp, type AppRecord } from '../cluster/appRecord';
+import { ignoreMissingApp, readApp, updateApp, type AppRecord } from '../cluster/appRecord';
 import { newId } from '../cluster/recordStore';
 import { readRelease } from '../cluster/releaseRecord';
 import { isUnderstood, readState, type State } from '../cluster/state';
@@ -34,15 +34,22 @@ async function moveTo({ peers }: Agent, site: string, names: readonly string[]):
   await Promise.all(names.map((name) => waitForRouters(peers, name, (routed) => (routed.site ?? site) === site)));
 }
 
-/** Moves these apps to the site of their folder's first app. */
-export async function joinSite(agent: Agent, first: string | undefined, names: readonly string[]): Promise<void> {
-  if (first === undefined || names.every((name) => name === first)) return;
+/** Moves these apps to the site of their folder's first app. Resolves with those that were elsewhere. */
+export async function joinSite(agent: Agent, first: string | undefined, names: readonly string[]): Promise<string[]> {
+  if (first === undefined || names.every((name) => name === first)) return [];
   const { apps } = await patiently(readState);
   const owner = apps.find(({ name }) => name === first);
-  if (owner === undefined) return;
+  if (owner === undefined) return [];
   const site = siteOf(apps, owner);
   const joining = apps.flatMap((app) => (names.includes(app.name) && siteOf(apps, app) !== site ? app.name : []));
   await moveTo(agent, site, joining);
+  return joining;
+}
+
+/** After a failed deploy, an app that still runs the code of another folder returns to its site. `old` is its record before the deploy. */
+export async function undoTakeOver(agent: Agent, old: AppRecord): Promise<void> {
+  const { releases } = await readApp(old.name);
+  if (old.site !== undefined && releases[0]?.id === old.releases[0]?.id) await moveTo(agent, old.site, [old.name]);
 }
 
 /**

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { answering, CLUSTER, CONTEXT, textOf, type User } from './computer';
-import { BROKEN } from './memoryCluster';
+import { BROKEN, CRASHES } from './memoryCluster';
 import { fileWith, COMPOSE, twoSites, asOlderBackup } from './twoSites';
 
 describe('The site of an app', () => {
@@ -117,6 +117,34 @@ describe('The site of an app', () => {
     await makeOlder();
     await cluster.onAgent((agent) => new Reconciler(agent).run());
     await set('shop-api', { allowedCallers: [] });
+    assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
+  });
+
+  it('stays the earlier one if the folder that takes the app over fails before it has released that app', async (t) => {
+    const { cluster, computer, other, deploy, callersOf, create, set } = await twoSites(t, { deploys: false });
+    await deploy(other, 'shop-api');
+    await deploy(other, 'shop-mail');
+    await set('shop-api', { allowedCallers: ['blog'] });
+    const { site } = cluster.record('shop-api');
+    await create('shop');
+    computer.write({ [`api/${CRASHES}`]: '' });
+    const accept: User = ({ kind, choices }) => (kind === 'notification' ? undefined : (choices[0] ?? 'shop'));
+    const shown = textOf(await computer.deployFromRow('shop', accept));
+    assert.match(shown, /shop-mail runs the new code/);
+    assert.equal(cluster.record('shop-api').site, site);
+    assert.deepEqual([callersOf('shop-api'), callersOf('shop-mail')], [['blog'], ['shop']]);
+    assert.match(shown, /Take over this app.*leaves its site/);
+
+    computer.remove(`api/${CRASHES}`);
+    await computer.deployFromRow('shop', accept);
+    assert.deepEqual(callersOf('shop-api'), ['blog', 'shop', 'shop-mail']);
+  });
+
+  it('is not split if the deploy after the destruction of its first app fails halfway', async (t) => {
+    const { computer, callersOf, destroy } = await twoSites(t);
+    await destroy('shop');
+    computer.write({ [`api/${CRASHES}`]: '' });
+    assert.match(textOf(await computer.deployAsApiCaller('shop'), 'error'), /shop-mail runs the new code/);
     assert.deepEqual(callersOf('shop-api'), ['shop', 'shop-mail']);
   });
 

@@ -149,6 +149,8 @@ export async function beginChange(id: string, old: AppRecord): Promise<Change> {
 
 interface Request extends Pick<Locking, 'app' | 'what' | 'isBuilding'> {
   readonly startSeconds?: number | undefined;
+  /** The apps that the same deploy releases after this one. */
+  readonly laterApps?: readonly string[];
 }
 
 /** `prepare` says what the app should become, or returns undefined if it is that already. Resolves with the current version. */
@@ -236,7 +238,7 @@ async function carryOut(
     const current = { ...app, modes: await patiently(settle, stream.signal) };
     const homePage =
       isJudged && app.checkAsks === true ? new HomePageWatch(agent, stream, { old, app, edit }) : undefined;
-    const rollOut = { old, app: current, data, startSeconds, checkLock, homePage };
+    const rollOut = { old, app: current, data, startSeconds, checkLock, homePage, laterApps: request.laterApps };
     running = await rollOutWithConnections(agent, stream, what, rollOut, () => (hasMadeRoom = true));
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.

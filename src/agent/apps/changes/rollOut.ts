@@ -1,5 +1,6 @@
 import { ifSaved } from '../../../core/model/apps/appFile';
 import { CAUSE_LINES, LastLines } from '../../../core/deploy/diagnosis/lastLines';
+import { joinNames } from '../../../core/model/format';
 import type { Agent } from '../agent';
 import { readProgress, readReported } from '../../cluster/peers';
 import type { AppRecord } from '../../cluster/appRecord';
@@ -138,7 +139,13 @@ export interface RollOut {
   readonly pace?: OneByOne;
   /** Present if the nodes hold back a new web process whose home page fails. */
   readonly homePage?: HomePageWatch | undefined;
+  readonly laterApps?: readonly string[] | undefined;
 }
+
+const adviseOnOrder = ({ laterApps = [] }: RollOut): string =>
+  laterApps.length === 0
+    ? ''
+    : `If the page needs the new code of ${joinNames(laterApps)}, which ${laterApps.length === 1 ? 'is' : 'are'} released later, deploy only that code first. `;
 
 /**
  * Starts the processes that `app` asks for, and waits until they are healthy. Without `pace`, an old process stops only when its
@@ -247,7 +254,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const hold = slow && (await homePage?.judge(slow));
     if (hold?.status !== undefined)
       throw await unhealthy(
-        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. ${areWorkersHeld ? 'The workers were not replaced meanwhile, so a page that needs the new ones cannot pass. ' : ''}To release it anyway, turn its health check off, or use -o force in a push or "force": true in a script. In a terminal, --force does the same, but also lets the change erase files.`,
+        `A new web process still answered / with status ${hold.status} after ${startSeconds} s, although the running release answers it well. If the app needs longer to get ready, set START_SECONDS. ${adviseOnOrder(wanted)}${areWorkersHeld ? 'The workers were not replaced meanwhile, so a page that needs the new ones cannot pass. ' : ''}To release it anyway, turn its health check off, or use -o force in a push or "force": true in a script. In a terminal, --force does the same, but also lets the change erase files.`,
         slow,
       );
     if (hold !== undefined) starting = new Durations();

@@ -8,6 +8,7 @@ import { patiently } from '../../docker/api';
 import { AgentError, hasCode, messageOf, Refused } from '../../errors';
 import type { Stream } from '../../stream';
 import { HOUR, log } from '../../system/timing';
+import { reportIfUnexpected } from '../../system/unexpected';
 import type { Agent } from '../agent';
 import { asIfChanged, withChanges } from '../changes/appChanges';
 import { checkNewVariables } from '../appStreams';
@@ -20,7 +21,7 @@ import { keepFailure } from '../changes/keepFailure';
 import { findPush, warnOfOtherSteps } from '../changes/releaseCommand';
 import { hasImage } from '../releases/releases';
 import { checkSettings } from '../settings';
-import { joinSite, leaveEarlierSite } from '../sites';
+import { joinSite, leaveEarlierSite, undoTakeOver } from '../sites';
 import { interactivePushOf, isPlannedPush } from '../../../core/model/deploys/releaseCommands';
 import { gate } from '../changes/gate';
 import { proposeDeploy } from '../changes/proposals';
@@ -125,23 +126,37 @@ export async function releasePrepared(
       const declared = apps.filter(({ changes }) => changes.record !== undefined);
       const first = declared[0]?.changes.record?.site;
       const names = declared.map(({ app }) => app);
-      await joinSite(agent, first, names);
+      const joined = await joinSite(agent, first, names);
+      const takenOver = built.filter(
+        ({ change: { old, data } }) => joined.includes(old.name) && hasImage(old) && data.build?.record?.site !== first,
+      );
       const released = [];
-      for (const { turn, change, build } of built) {
-        stream.send({ event: 'app', app: turn.app });
-        stream.signal.throwIfAborted();
-        // The nodes unpack the image of a change ahead of its processes.
-        await change.edit((app) => ({ ...app, change: app.change && { ...app.change, tag: app.prepared?.tag } }));
-        const wanted = wantedBy(stream, turn, change, build);
-        const app = await applyChange(agent, stream, { ...turn, what: 'deploy' }, change, wanted, pass).catch(
-          (error: unknown) => {
+      try {
+        for (const [index, { turn, change, build }] of built.entries()) {
+          stream.send({ event: 'app', app: turn.app });
+          stream.signal.throwIfAborted();
+          // The nodes unpack the image of a change ahead of its processes.
+          await change.edit((app) => ({ ...app, change: app.change && { ...app.change, tag: app.prepared?.tag } }));
+          const wanted = wantedBy(stream, turn, change, build);
+          const laterApps = apps.slice(index + 1).map((each) => each.app);
+          const app = await applyChange(
+            agent,
+            stream,
+            { ...turn, what: 'deploy', laterApps },
+            change,
+            wanted,
+            pass,
+          ).catch((error: unknown) => {
             keepFailure(agent, change.old, 'deploy', error);
             throw error;
-          },
-        );
-        announceJobs(stream, app);
-        await warnOfMissingBackups(agent, stream, app);
-        released.push(app);
+          });
+          announceJobs(stream, app);
+          await warnOfMissingBackups(agent, stream, app);
+          released.push(app);
+        }
+      } catch (error) {
+        for (const { change } of takenOver) await undoTakeOver(agent, change.old).catch(reportIfUnexpected);
+        throw error;
       }
       await leaveEarlierSite(
         agent,

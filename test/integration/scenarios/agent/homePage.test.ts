@@ -3,11 +3,13 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { restart, scale, setConfig } from '../../../../src/agent/apps/appStreams';
 import { changeApp } from '../../../../src/agent/apps/changes/change';
+import { releasePrepared } from '../../../../src/agent/apps/deploys/jointDeploy';
 import { withRelease } from '../../../../src/agent/apps/releases/releases';
 import { rollBack } from '../../../../src/agent/apps/rollBack';
 import { readApp, updateApp, withSettings } from '../../../../src/agent/cluster/appRecord';
 import { claimDomain } from '../../../../src/agent/cluster/domainRecord';
-import { createRecord } from '../../../../src/agent/cluster/recordStore';
+import { createRecord, newId } from '../../../../src/agent/cluster/recordStore';
+import { readRelease, storeRelease } from '../../../../src/agent/cluster/releaseRecord';
 import { LABEL } from '../../../../src/agent/docker/containers';
 import { HomePageHolds } from '../../../../src/agent/apps/changes/homePageHolds';
 import { HOLD_PATH } from '../../../../src/protocol/router';
@@ -152,6 +154,28 @@ describe('A change that breaks the home page', () => {
     await shop.cluster.pass(30);
     assert.equal(shop.serving(), '1,1,1');
     assert.ok(askedAt - start < 45_000);
+  });
+
+  it('leaves the whole folder as it was if it needs an app that is released later, and names that app', async (t) => {
+    const shop = await withShop(t, BROKEN);
+    const { cluster, stream } = shop;
+    await cluster.release('api');
+    const deploying = cluster.run(async (agent) => {
+      const apps = [];
+      for (const app of ['shop', 'api']) {
+        const id = newId();
+        const data = await readRelease((await readApp(app)).releases[0]);
+        await storeRelease(app, id, data);
+        await updateApp(app, (old) => ({ ...old, prepared: { id, tag: data.build?.tag ?? '', at: Date.now() } }));
+        apps.push({ app, id, changes: { values: {}, replaces: {}, settings: {} } });
+      }
+      await releasePrepared(agent, stream, { apps });
+    });
+    const failure = await deploying.then(() => '', String);
+    await cluster.pass(20);
+    const { releases } = await cluster.run(() => readApp('api'));
+    assert.deepEqual([shop.serving(), shop.swarm.fewestServing, releases.length], ['1,1,1', 3, 1]);
+    assert.match(failure, /still answered.* needs the new code of api, which is released later/);
   });
 
   it('says that the workers were held, and how to skip the check', async (t) => {

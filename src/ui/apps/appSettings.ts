@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { SETTING_LIMITS } from '../../core/defaults/apps';
 import type { AppPath } from '../../core/model/apps/appPaths';
 import { withoutWildcards } from '../../core/model/apps/wildcards';
-import type { AppDetails } from '../../core/model/cluster/apps';
+import type { App, AppDetails } from '../../core/model/cluster/apps';
 import { cleanDomain } from '../../core/model/apps/appRules';
 import {
   DEFAULT_SETTINGS,
@@ -135,6 +135,7 @@ async function read({ core, cluster, app }: FoundApp): Promise<
     Required<Pick<AppDetails, 'domains' | 'certificates'>> & {
       modes: AppDetails['modes'];
       callers: AppDetails['callers'];
+      listApps: () => Promise<App[]>;
     }
 > {
   const {

@@ -77,7 +77,7 @@ describe('The data on the disks of processes', () => {
   it('is asked about again if its node has fallen silent during the build, so that nothing could be copied', async (t) => {
     const { cluster, computer, code } = await withData(t);
     const [node, silent] = cluster.nodes.nodes;
-    silent.report.containers = node.report.containers;
+    silent.report.containers = node.report.containers ?? [];
     node.report.containers = [];
     // The cluster remembers a database, but not the files of other formats.
     silent.writtenData = [{ type: 'web', workDir: '/app', files: ['/app/data/orders.csv'] }];

@@ -5,6 +5,8 @@ import { withSuffix } from './systemd/unitName';
 export type StoredEntry = readonly [at: number, unit: string, identifier: string, pid: number, text: string];
 
 const KEPT = 4000;
+/** Without quorum, etcd writes thousands of lines in minutes. They must not drive out those of quiet units, which journald keeps for days. */
+const KEPT_OF_UNIT = 1000;
 /** After a restart of the process the latest lines are there again; more would only make the state file heavy. */
 const STORED = 200;
 
@@ -35,6 +37,16 @@ const LARGEST = 256 * 1024 * 1024;
 /** Complaints go to the kernel's ring buffer, which needs no disk; more often they would drive everything else out of it. */
 const COMPLAINT_MS = 30_000;
 const KERNEL = 'kernel';
+
+function trim(entries: readonly JournalEntry[]): JournalEntry[] {
+  const counts = new Map<string, number>();
+  const newestFirst = entries.toReversed().filter(({ unit }) => {
+    const count = (counts.get(unit) ?? 0) + 1;
+    counts.set(unit, count);
+    return count <= KEPT_OF_UNIT;
+  });
+  return newestFirst.slice(0, KEPT).reverse();
+}
 
 /** journald of one node: bounded, oldest first. */
 export class HostJournal implements Journal {
@@ -102,7 +114,7 @@ export class HostJournal implements Journal {
     const entry: JournalEntry = { at: this.#parts.now(), unit, identifier, pid, text };
     this.#entries.push(entry);
     if (this.#entries.length > KEPT * 1.25) {
-      this.#entries = this.#entries.slice(-KEPT);
+      this.#entries = trim(this.#entries);
     }
     const { stored } = this.#parts;
     stored.push([entry.at, unit, identifier, pid, text]);

@@ -11,7 +11,7 @@ describe("a node's journal", () => {
       stored: [],
       files,
       grow: () => true,
-      changed() {},
+      changed: () => undefined,
     });
     const textsOf = (unit: string) => journal.read({ unit }).map(({ text }) => text);
 

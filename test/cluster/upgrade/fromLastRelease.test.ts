@@ -1,13 +1,13 @@
 /** The last release creates a cluster with every service. Today's build then updates it while all of them are in use. */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { AppRecord } from '../../../src/agent/cluster/appRecord';
 import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
 import type { Bucket } from '../../../src/core/model/data/backups';
 import type { Operator } from '../../../src/core/operator';
 import { movesData } from '../../../src/platforms/swarm/setup/waitForIdle';
 import { deploy, siteOf } from '../apps/apps';
 import { deployGallery, GALLERY, startUploads } from '../observers/uploads';
+import { readAppRecord } from '../rig/appRecord';
 import { deletingData, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
@@ -113,9 +113,7 @@ const assertHasTraffic = ({ operator, id }: OpenCluster, since: number): Promise
   });
 
 async function assertNodesHaveBaseImage(cluster: OpenCluster): Promise<void> {
-  const format = '--format={{index .Spec.Labels "deis.record"}}';
-  const record = await cluster.onNode(NODES[0], 'docker', 'config', 'inspect', format, `deis.app.${GALLERY}`);
-  const { base = assert.fail('The app has no moved base image.') } = JSON.parse(record) as AppRecord;
+  const { base = assert.fail('The app has no moved base image.') } = await readAppRecord(cluster, GALLERY);
   const tags = `${REGISTRY_FOLDER}/docker/registry/v2/repositories/apps/_manifests/tags`;
   for (const name of NODES) assert.ok((await cluster.onNode(name, 'sudo', 'ls', tags)).includes(base), name);
 }

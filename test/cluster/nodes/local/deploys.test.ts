@@ -2,14 +2,12 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { LABEL } from '../../../../src/agent/docker/containers';
 import { deploy, siteOf } from '../../apps/apps';
+import { readAppRecord } from '../../rig/appRecord';
 import { eventually } from '../../rig/eventually';
 import { containers, nodesOf } from '../../rig/nodes';
 import { context } from '../../rig/window';
 import { shell } from '../shell';
 import { APP, assertWhole, openNodesWithApp, PAGE } from './cluster';
-
-/** grep takes a NUL for the end of a line, and must not find its own arguments. */
-const LIST_JOBS = `cat /proc/[0-9]*/cmdline | tr '\\0' ' ' | grep -o 'agent.cjs jo[b]' || true`;
 
 it('A deploy goes on', async (story) => {
   const cluster = await openNodesWithApp(story);
@@ -39,8 +37,9 @@ it('A deploy goes on', async (story) => {
     deployWhile(10, async (listStarting) => {
       const victim = await eventually(async () => {
         const starting = await findOnNodes(listStarting);
-        const [deploying = assert.fail('No node deploys.')] = await findOnNodes(LIST_JOBS);
-        return starting.find(({ node }) => node !== deploying.node) ?? assert.fail('No other node starts a process.');
+        const { change } = await readAppRecord(cluster, APP);
+        const deploying = nodes.find(({ address }) => address === change?.node) ?? assert.fail('No node deploys.');
+        return starting.find(({ node }) => node !== deploying) ?? assert.fail('No other node starts a process.');
       }, 60_000);
       await containers.power(victim.node.id, 'power_off');
       await containers.power(victim.node.id, 'power_on');

@@ -60,8 +60,8 @@ export interface Approver {
   readonly consent: Consent;
   /** Resolves if the change should go on, and rejects otherwise. With `isAhead`, a build comes before the change. */
   decide(verdict: Verdict, isAhead: boolean): Promise<void>;
-  /** Does what `decide` has put off until the builds have ended. It rejects if the change should not go on. */
-  afterBuilds?(): Promise<void>;
+  /** Does what `decide` has put off until just before this app's processes are replaced. It rejects if the change should not go on. */
+  beforeChange?(app: string): Promise<void>;
   warn(warning: GateWarning): void;
 }
 

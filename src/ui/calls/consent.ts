@@ -70,8 +70,8 @@ const keysOf = (refusals: readonly Refusal[]): string[] => refusals.flatMap(({ f
 export class UserApprover implements Approver {
   readonly #keys: string[] = [];
   readonly #dismissed: string[] = [];
-  /** A copy waits until the build has ended, so that it lacks as little as possible. */
-  readonly #copies: { readonly refusal: Refusal; readonly into: string }[] = [];
+  /** A copy waits for the build and for all other questions, so that it lacks as little as possible. */
+  #copies: { readonly refusal: Refusal; readonly into: string }[] = [];
 
   /** The dialog of a deploy has shown each variable that it replaces, and the agent checks that these are unchanged. */
   constructor(
@@ -107,8 +107,10 @@ export class UserApprover implements Approver {
   }
 
   /** The gate may not refuse again, because it does not see the files of a node that has fallen silent. */
-  async afterBuilds(): Promise<void> {
-    for (const { refusal, into } of this.#copies.splice(0)) await this.#askToErase(refusal, false, into);
+  async beforeChange(app: string): Promise<void> {
+    const due = this.#copies.filter(({ refusal }) => refusal.app === app);
+    this.#copies = this.#copies.filter((each) => !due.includes(each));
+    for (const { refusal, into } of due) await this.#askToErase(refusal, false, into);
   }
 
   /** For refusals that the user has seen and agreed to. */

@@ -1,6 +1,7 @@
 /** When a project's SQL reaches its database. What PostgreSQL makes of it is tested with the restores. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import * as vscode from 'vscode';
 import { AgentError } from '../../../src/agent/errors';
 import type { SqlText } from '../../../src/core/model/deploys/tables';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
@@ -45,6 +46,27 @@ async function deployApp(t: TestContext, files?: Files, writesAppFile = true) {
   return { ...started, shown: await started.computer.deploy('', answering('Deploy')) };
 }
 
+/** The app has written a file. `events` gets the user's answers and the copy of that file, in their order. */
+async function withFileToCopy(t: TestContext, cluster: MemoryCluster, computer: Computer) {
+  await cluster.write('shop', { kind: 'sqlite', path: '/app/site.db' });
+  const events: string[] = [];
+  Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(computer.home)] });
+  t.after(() => Reflect.deleteProperty(vscode.window, 'showOpenDialog'));
+  t.mock.method(computer.core.apps, 'saveData', async () => {
+    events.push('copied');
+    return { folder: computer.home, files: 1, warnings: [] };
+  });
+  function user(...wanted: string[]): ReturnType<typeof answering> {
+    const answer = answering(...wanted);
+    return (shown) => {
+      const chosen = answer(shown);
+      if (typeof chosen === 'string') events.push(chosen);
+      return chosen;
+    };
+  }
+  return { events, user };
+}
+
 describe('The "init" command of a deis.jsonc', () => {
   it('is named once if it is new or changed, and the database is not empty', async (t) => {
     const fileOf = (init?: object): Files => ({
@@ -76,7 +98,7 @@ describe('The "init" command of a deis.jsonc', () => {
       const get = (): string => (isScript(node.commands.at(-1)) ? output : `${hasRun() ? tables : 0}`);
       Object.assign(node, { program: Object.defineProperty({ code: 0 }, 'output', { get }) });
     }
-    return { computer, shown: await computer.deploy('', answering('Deploy')) };
+    return { cluster, computer, shown: await computer.deploy('', answering('Deploy')) };
   }
 
   it('has its error quoted if it exits with 0, and leaves the database empty', async (t) => {
@@ -92,6 +114,29 @@ describe('The "init" command of a deis.jsonc', () => {
     assert.match(text, /is running/);
     assert.doesNotMatch(text, /schema (?:may have|has) changed/);
   });
+
+  it('is offered after a change before Copy and Deploy copies the files, which the old code writes meanwhile', async (t) => {
+    const { cluster, computer } = await withPush(t, 'Changes applied', 1);
+    const { events, user } = await withFileToCopy(t, cluster, computer);
+    computer.write({ 'schema.ts': "export const notes = pgTable('notes', { id: serial() });" });
+    await computer.deploy('', user('Copy and Deploy', 'Deploy Without It'));
+    assert.deepEqual(events, ['Copy and Deploy…', 'Deploy Without It', 'copied']);
+  });
+});
+
+it('Copy and Deploy copies the files before a new database replaces the processes', async (t) => {
+  const fileOf = (site: object): Files => ({ 'deis.jsonc': JSON.stringify({ apps: { site } }) });
+  const { cluster, computer } = await deployApp(t, fileOf({}));
+  const { events, user } = await withFileToCopy(t, cluster, computer);
+  const { databases } = computer.core;
+  const add = databases.add.bind(databases);
+  databases.add = (...args) => {
+    events.push('added');
+    return add(...args);
+  };
+  computer.write(fileOf({ database: true }));
+  await computer.deploy('', user('Apply and Deploy', 'Copy and Deploy'));
+  assert.deepEqual(events, ['Apply and Deploy', 'Copy and Deploy…', 'copied', 'added']);
 });
 
 for (const [writesAppFile, how] of WAYS)
